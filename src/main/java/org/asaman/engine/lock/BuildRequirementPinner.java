@@ -35,7 +35,7 @@ import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
@@ -247,7 +247,7 @@ public final class BuildRequirementPinner {
   }
 
   private LockedPackage createEntry(
-      SdistRequest request, SourcePackage source, BuildFrontend.Attempt attempt) {
+      SdistFetchRequest request, SourcePackage source, BuildFrontend.Attempt attempt) {
     ResolvedBuildRequirements resolution = attempt.requirements();
     for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
@@ -273,10 +273,10 @@ public final class BuildRequirementPinner {
         Optional.of(
             entryFactory.sdistEntry(
                 source,
-                request instanceof SdistRequest.FromRequirement line
+                request instanceof SdistFetchRequest.FromRequirement line
                     ? Optional.of(line.line())
                     : Optional.empty())),
-        !(request instanceof SdistRequest.BuildTool),
+        !(request instanceof SdistFetchRequest.BuildTool),
         resolution.cutoff(),
         resolution.undatedProjects(),
         source.buildSystem().backend(),

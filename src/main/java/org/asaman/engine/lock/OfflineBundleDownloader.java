@@ -27,7 +27,7 @@ import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -189,7 +189,7 @@ public final class OfflineBundleDownloader {
         packagePlan.sdistRequest().subject(),
         listener,
         () -> {
-          Map<Crate, Digest> crates =
+          Map<RegistryCrate, Digest> crates =
               crateProvider.fetchCrateArchives(
                   sourcePreparer.fetch(packagePlan).with(entry.pins()), entry.crates(), pinFile);
           crates.forEach((crate, digest) -> add("crates", crate.fileName(), digest));

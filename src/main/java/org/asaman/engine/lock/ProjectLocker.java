@@ -25,7 +25,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -85,7 +85,7 @@ public record ProjectLocker(
               .map(oldTool -> oldTool.merge(newTool))
               .orElse(newTool));
     }
-    BuildSystemTable buildSystem = requirements.sdist().buildSystem();
+    PyprojectBuildSystem buildSystem = requirements.sdist().buildSystem();
     LockedPackage entry =
         new LockedPackage(
             SourcePackage.PLACEHOLDER_RELEASE,

@@ -26,7 +26,7 @@ import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.WheelDownloadPlan;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -224,7 +224,7 @@ public final class RequirementsLocker {
   private PackageBuildPlan planToolBuild(Release release) {
     LockedBuildRequirement requirement = requirement(release);
     return new PackageBuildPlan(
-        new SdistRequest.BuildTool(
+        new SdistFetchRequest.BuildTool(
             release,
             sdistHashes(release),
             plan.config(),

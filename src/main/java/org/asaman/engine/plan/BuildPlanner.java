@@ -27,7 +27,7 @@ import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
@@ -94,7 +94,7 @@ public record BuildPlanner(
         plan.request().sdists().stream()
             .map(file ->
                 new PackageBuildPlan(
-                    new SdistRequest.LocalFile(file, installer.config()),
+                    new SdistFetchRequest.LocalFile(file, installer.config()),
                     new BuildPinSource.None(),
                     installer))
             .toList(),

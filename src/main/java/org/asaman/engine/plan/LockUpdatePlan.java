@@ -19,7 +19,7 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
@@ -63,7 +63,7 @@ public record LockUpdatePlan(
         Stream.concat(unlockedPlan.packages().stream(), readyPackages)
             .filter(plan ->
                 !fromSource
-                    && plan.sdistRequest() instanceof SdistRequest.FromRequirement source
+                    && plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement source
                     && requirementFilter.test(source.line()))
             .toList(),
         unlockedPlan.publishedWheels().stream()

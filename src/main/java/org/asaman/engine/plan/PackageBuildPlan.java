@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -15,9 +15,9 @@ import org.asaman.formats.requirements.RequirementLine;
 
 /// Describes one package to build: where to get its sdist, and where the versions of its build
 /// tools come from.
-public record PackageBuildPlan(SdistRequest sdistRequest, BuildPinSource pins, InstallerConfig installer) {
+public record PackageBuildPlan(SdistFetchRequest sdistRequest, BuildPinSource pins, InstallerConfig installer) {
   public PackageBuildPlan(
-      SdistRequest sdistRequest, Optional<BuildPinSource.Locked> lockedPins, InstallerConfig installer) {
+      SdistFetchRequest sdistRequest, Optional<BuildPinSource.Locked> lockedPins, InstallerConfig installer) {
     this(
         sdistRequest,
         lockedPins.map(BuildPinSource.class::cast).orElseGet(BuildPinSource.None::new),
@@ -29,8 +29,8 @@ public record PackageBuildPlan(SdistRequest sdistRequest, BuildPinSource pins, I
       ProjectConfig config,
       Optional<BuildPinSource.Locked> lockedPins,
       InstallerConfig installer) {
-    SdistRequest sdistRequest =
-        new SdistRequest.FromRequirement(
+    SdistFetchRequest sdistRequest =
+        new SdistFetchRequest.FromRequirement(
             line, config, lockedPins.map(pins -> pins.entry().sdist()));
     return new PackageBuildPlan(sdistRequest, lockedPins, installer);
   }
@@ -45,7 +45,7 @@ public record PackageBuildPlan(SdistRequest sdistRequest, BuildPinSource pins, I
     BuildPinSource.Locked dependentPins = lockedPins().orElseThrow();
     LockedPackage entry = Objects.requireNonNull(dependentPins.lock().packages().get(release));
     return new PackageBuildPlan(
-        new SdistRequest.BuildTool(release, List.of(), installer.config(), entry.source()),
+        new SdistFetchRequest.BuildTool(release, List.of(), installer.config(), entry.source()),
         new BuildPinSource.Locked(dependentPins.pinFile(), dependentPins.lock(), entry),
         installer);
   }

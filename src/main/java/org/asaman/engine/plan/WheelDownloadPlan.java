@@ -2,7 +2,7 @@ package org.asaman.engine.plan;
 
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.RequirementLine;
@@ -12,8 +12,8 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param lockedWheel the wheel that the build lock pins, if any
 public record WheelDownloadPlan(
     RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinnedBuildInputsFile> lockFile) {
-  public SdistRequest toSdistRequest() {
-    return new SdistRequest.FromRequirement(line, ProjectConfig.NONE, Optional.empty());
+  public SdistFetchRequest toSdistRequest() {
+    return new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, Optional.empty());
   }
 
   public String subject() {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.formats.requirements.Version;
 
 /// What an ELF file says of its own build. A publisher can forge all of it.
@@ -61,7 +61,7 @@ public record BuildTraces(
       Pattern.compile("rustc version ([\\d.]{5,9}-(?:nightly|beta|dev))");
   private static final Pattern CLANG = Pattern.compile("clang version " + VERSION);
   private static final Pattern CRATE =
-      Pattern.compile("/registry/src/[\\w.-]{1,80}/(" + Crate.FOLDER_REGEX + ")/");
+      Pattern.compile("/registry/src/[\\w.-]{1,80}/(" + RegistryCrate.FOLDER_REGEX + ")/");
   private static final Pattern MYPYC = Pattern.compile("__mypyc\\.init_(\\w{1,200})\0");
   private static final Pattern HEADERS =
       Pattern.compile("[\0\1](/[\\w./+-]{1,150}/include/python3\\.\\d{1,2}[mt]?)[/\0]");

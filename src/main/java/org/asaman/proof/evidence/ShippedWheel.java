@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -22,7 +22,7 @@ public record ShippedWheel(
     Optional<Recipe.ListedFile> sdist,
     List<Part> tools,
     List<CondaPackage> toolchain,
-    List<Crate> crates,
+    List<RegistryCrate> crates,
     List<MesonWrapArchive> wraps,
     List<BuildRecord.Graft> grafts,
     boolean isPublished) {

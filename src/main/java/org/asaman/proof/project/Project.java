@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -82,7 +82,7 @@ public record Project(
   private static Project read(ProjectFolder folder, TomlTableReader pyproject) {
     TomlTableReader system = pyproject.tableAt("build-system");
     TomlTableReader caller =
-        system.optionalString("build-backend").equals(Optional.of(BuildSystemTable.ASAMAN_BACKEND))
+        system.optionalString("build-backend").equals(Optional.of(PyprojectBuildSystem.ASAMAN_BACKEND))
             ? pyproject.tableAt("tool.asaman")
             : system;
     String module =

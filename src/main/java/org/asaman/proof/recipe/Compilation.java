@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -83,7 +83,7 @@ public record Compilation(
     checkouts.forEach(folder -> Recipe.check(folder, FOLDER));
     options = List.copyOf(options);
     crateVersions = List.copyOf(crateVersions);
-    crateVersions.forEach(crate -> Recipe.check(crate, Crate.FOLDER_REGEX));
+    crateVersions.forEach(crate -> Recipe.check(crate, RegistryCrate.FOLDER_REGEX));
     adjustments = List.copyOf(adjustments);
     linked = linked.stream().map(List::copyOf).toList();
     linked.forEach(files -> files.forEach(file -> Recipe.check(file, "\\w[\\w.+-]{0,79}")));
@@ -116,9 +116,9 @@ public record Compilation(
     return cargo.lacksLock()
         ? with(
             made.crates().stream()
-                .map(Crate::parse)
-                .map(Crate::folderName)
-                .filter(one -> one.matches(Crate.FOLDER_REGEX))
+                .map(RegistryCrate::parse)
+                .map(RegistryCrate::folderName)
+                .filter(one -> one.matches(RegistryCrate.FOLDER_REGEX))
                 .toList(),
             linked,
             adjustments)

@@ -16,7 +16,7 @@ import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.conda.PackagePins;
 
 /// How somebody else's build went about its work, as far as it shows in the wheel.
@@ -143,7 +143,7 @@ public record Imitation(
   public PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder builds,
       SourcePackage source,
-      SdistListing listing,
+      SdistFileListing listing,
       PublishedWheelRebuilder.ToolSelection tools,
       Optional<Instant> asOf,
       Optional<Compilation> compilation)
@@ -165,7 +165,7 @@ public record Imitation(
   public void check(
       PublishedWheelRebuilder builds,
       SourcePackage source,
-      SdistListing listing,
+      SdistFileListing listing,
       PublishedWheelRebuilder.ToolSelection.Exact tools)
       throws InterruptedException {
     builds.checkUntrustedTools(source, tools, neededTools(source), variant(source, listing));
@@ -183,7 +183,7 @@ public record Imitation(
     return tools;
   }
 
-  private BuildVariant variant(SourcePackage source, SdistListing listing) {
+  private BuildVariant variant(SourcePackage source, SdistFileListing listing) {
     BuildVariant variant =
         BuildVariant.NONE
             .withUmask(umask)
@@ -229,7 +229,7 @@ public record Imitation(
   }
 
   /// Permission bits and time of the source's files by path, where they are not the plain ones.
-  private SortedMap<String, List<Long>> members(SdistListing listing) {
+  private SortedMap<String, List<Long>> members(SdistFileListing listing) {
     SortedMap<String, List<Long>> members = new TreeMap<>();
     if (sourceFiles != SourceFiles.PLAIN) {
       listing

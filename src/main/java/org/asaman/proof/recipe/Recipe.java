@@ -15,7 +15,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -179,7 +179,7 @@ public record Recipe(
   public PublishedWheelRebuilder.RebuiltWheel build(
       PublishedWheelRebuilder builds,
       SourcePackage source,
-      SdistListing listing,
+      SdistFileListing listing,
       PublishedWheelRebuilder.ToolSelection with)
       throws InterruptedException {
     return hermetic.isPresent()

@@ -19,7 +19,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
@@ -194,7 +194,7 @@ final class Prefetch implements AutoCloseable {
       InstallerConfig installer = target.input().installer();
       SourcePackage source =
           sources
-              .fetch(new SdistRequest.FromRequirement(line, installer.config(), Optional.empty()))
+              .fetch(new SdistFetchRequest.FromRequirement(line, installer.config(), Optional.empty()))
               .with(installer.forPackage(name));
       submit(fromChannel, () -> layOutRoot(choosePins(source)));
       source.buildRequirements().stream()

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -30,7 +30,7 @@ final class BillOfMaterialsTest {
 
   @TempDir Path wheels;
 
-  private static ShippedWheel built(Part wheel, List<CondaPackage> toolchain, List<Crate> crates) {
+  private static ShippedWheel built(Part wheel, List<CondaPackage> toolchain, List<RegistryCrate> crates) {
     return new ShippedWheel(
         wheel, Optional.empty(), List.of(), toolchain, crates, List.of(), List.of(), false);
   }
@@ -152,7 +152,7 @@ final class BillOfMaterialsTest {
           {"bom-ref": "2", "name": "itoa", "version": "1.0.1", "purl": "pkg:cargo/itoa@1.0.1"}],
          "dependencies": [{"ref": "1", "dependsOn": ["2", "lost"]}]}\
         """;
-    List<Crate> crates = List.of(new Crate("serde", "1.0.0", HASH));
+    List<RegistryCrate> crates = List.of(new RegistryCrate("serde", "1.0.0", HASH));
 
     JsonNode bill =
         bill(

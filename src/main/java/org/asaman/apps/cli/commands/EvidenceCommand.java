@@ -18,7 +18,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
@@ -176,7 +176,7 @@ public final class EvidenceCommand extends VerifyCommand {
           inputs.pinnedToolchain().map(BuildRecord.Compilers::packages).orElse(List.of()).stream()
               .map(CondaPackage::parse)
               .toList(),
-          inputs.crates().stream().map(Crate::parse).toList(),
+          inputs.crates().stream().map(RegistryCrate::parse).toList(),
           inputs.wraps().orElse(List.of()).stream().map(MesonWrapArchive::parse).toList(),
           inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()),
           isPublished);

@@ -18,7 +18,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -144,7 +144,7 @@ public final class StressCommand extends ProgramCommand {
         && TomlTableReader.read(file, 1L << 20, "")
             .tableOrEmpty("build-system")
             .optionalString("build-backend")
-            .filter(BuildSystemTable.ASAMAN_BACKEND::equals)
+            .filter(PyprojectBuildSystem.ASAMAN_BACKEND::equals)
             .isPresent();
   }
 

@@ -92,7 +92,7 @@ public record BuildLogs(
 
   /// Returns the hint for a package whose build produces no usable wheel.
   public String workaroundHint(SourcePackage source) {
-    return source.isOwnProject()
+    return source.isLocalProject()
         ? "correct its build"
         : buildStrategy.onlyBinaryHint(source.name());
   }

@@ -12,7 +12,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.CrateVendorer;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -107,10 +107,10 @@ public final class RustCrateProvider {
     };
   }
 
-  public Map<Crate, Digest> fetchCrateArchives(
+  public Map<RegistryCrate, Digest> fetchCrateArchives(
       SourcePackage source, LockedCrates lockedCrates, PinnedBuildInputsFile pinFile)
       throws InterruptedException {
-    Map<Crate, Digest> files = new TreeMap<>();
+    Map<RegistryCrate, Digest> files = new TreeMap<>();
     VendoredCrates vendoredCrates = vendorLocked(source, lockedCrates, pinFile);
     if (vendoredCrates.usesGit()) {
       throw AsamanException.badFile(
@@ -160,7 +160,7 @@ public final class RustCrateProvider {
       } catch (AsamanException e) {
         // The user cannot edit a Cargo file inside a dependency's sdist, so report the sdist itself
         // as invalid.
-        throw e.problem() instanceof Problem.InvalidInput invalidInput && !source.isOwnProject()
+        throw e.problem() instanceof Problem.InvalidInput invalidInput && !source.isLocalProject()
             ? AsamanException.badArchive(
                 invalidInput.file() + ":" + invalidInput.line(),
                 "",

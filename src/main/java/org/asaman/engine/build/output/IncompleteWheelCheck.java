@@ -21,7 +21,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
@@ -151,7 +151,7 @@ public final class IncompleteWheelCheck {
     }
     SourcePackage.SdistFile sdist = wheel.source().sdist();
     Set<String> sdistPaths =
-        SdistListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
+        SdistFileListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
     return sdistPaths.stream()
             .anyMatch(path -> ("/" + path).endsWith("/" + missingFiles.getFirst()))
         ? "its build backend probably needs a git checkout or other build tools to find them; set extra-build-requires or patches for it, or "

@@ -22,10 +22,10 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.source.checkout.LocalProjectCheckout;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -101,7 +101,7 @@ public record ProjectSdistBuilder(
     listener.onEvent(new ProgressEvent.Waiting(source.subject()));
     return new ProjectSdist(
         buildResult,
-        new SdistRequest.LocalFile(
+        new SdistFetchRequest.LocalFile(
             sdistBuilder.materialize(buildResult, context.store().createTempFolder("project")),
             plan.installer().config(),
             SourcePackage.Kind.PROJECT_SDIST),
@@ -133,7 +133,7 @@ public record ProjectSdistBuilder(
     LocalProjectBuildPlan plan = pins.plan();
     return toolSelector.select(
         new PackageBuildPlan(
-            new SdistRequest.LocalFile(plan.folder(), ProjectConfig.NONE, source.kind()),
+            new SdistFetchRequest.LocalFile(plan.folder(), ProjectConfig.NONE, source.kind()),
             pins,
             plan.installer()),
         source);
@@ -196,7 +196,7 @@ public record ProjectSdistBuilder(
     warnAboutFiles(
         "untracked files in " + sdist.fileName(),
         checkout.findUntrackedFiles(
-            SdistListing.read(sdist.fileName(), sdist.digest(), context.store())),
+            SdistFileListing.read(sdist.fileName(), sdist.digest(), context.store())),
         "commit or remove them");
   }
 

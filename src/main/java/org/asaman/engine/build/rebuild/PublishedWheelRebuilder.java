@@ -35,11 +35,11 @@ import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitCommitTree;
-import org.asaman.engine.source.sdist.CommitArchive;
+import org.asaman.engine.source.sdist.GitCommitArchiver;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
@@ -141,7 +141,7 @@ public record PublishedWheelRebuilder(
         + "/src";
   }
 
-  public SourcePackage fetchSdist(SdistRequest request) {
+  public SourcePackage fetchSdist(SdistFetchRequest request) {
     return sourceFetcher.fetch(request);
   }
 
@@ -151,7 +151,7 @@ public record PublishedWheelRebuilder(
       Path projectFolder, Release release, PackageBuildConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
     return sourceFetcher.readArchive(
-        new CommitArchive(plan.request().settings().epoch(), GeneratedDirectoryDetector::isGenerated)
+        new GitCommitArchiver(plan.request().settings().epoch(), GeneratedDirectoryDetector::isGenerated)
             .pack(projectFolder, workDirectory, archiveName),
         release,
         config);
@@ -165,11 +165,11 @@ public record PublishedWheelRebuilder(
     Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);
     Digest archive = store().findDigest(key).filter(store()::has).orElse(null);
     if (archive == null) {
-      CommitArchive.PackedCommit<Boolean> packedCommit =
-          CommitArchive.packCommit(
+      GitCommitArchiver.PackedCommit<Boolean> packedCommit =
+          GitCommitArchiver.packCommit(
               store(),
               BuildSettings.DEFAULT_EPOCH,
-              CommitArchive.GitDirectory.INCLUDE,
+              GitCommitArchiver.GitDirectory.INCLUDE,
               tree -> commit.checkOut(tree, tags));
       archive = packedCommit.archive();
       // Cache only complete checkouts, because a missing submodule may become available later.

@@ -22,7 +22,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -215,7 +215,7 @@ public final class PackageBuildPipeline {
     } catch (MachineSetupException e) {
       throw e;
     } catch (RuntimeException | OutOfMemoryError e) {
-      SdistRequest sdistRequest = plans.get(task).sdistRequest();
+      SdistFetchRequest sdistRequest = plans.get(task).sdistRequest();
       Problem problem = toProblem(subject, e);
       listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       Problem reportedProblem = addLocation ? sdistRequest.addContext(problem) : problem;

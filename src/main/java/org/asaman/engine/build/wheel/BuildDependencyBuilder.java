@@ -36,7 +36,7 @@ import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
@@ -286,8 +286,8 @@ public final class BuildDependencyBuilder {
     }
     DistributionFile sdist =
         lockedRequirement.files().stream().findFirst().orElseThrow(lockedTool::staleLockError);
-    SdistRequest request =
-        new SdistRequest.BuildTool(
+    SdistFetchRequest request =
+        new SdistFetchRequest.BuildTool(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
     toolIndexCheck.requireListed(sourceFetcher.fetch(request).toPin(lockedTool.pinFile(), sdist));
     // When verifying, the lock must also pin this tool's own build requirements. Otherwise they
@@ -316,7 +316,7 @@ public final class BuildDependencyBuilder {
             .findFirst();
     datedSdist.ifPresent(file -> {
       SourcePackage source =
-          sourceFetcher.fetch(new SdistRequest.FromRequirement(line, ProjectConfig.NONE, datedSdist));
+          sourceFetcher.fetch(new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, datedSdist));
       sdistIndexCheck.requireListed(source.toPin(lockedTool.pinFile(), file));
     });
     return datedSdist.isPresent();
@@ -355,7 +355,7 @@ public final class BuildDependencyBuilder {
                 sourceFetcher
                     .findUploadTime(
                         sourceFetcher.fetch(
-                            new SdistRequest.FromRequirement(
+                            new SdistFetchRequest.FromRequirement(
                                 line, installer.config(), Optional.empty())))
                     .isPresent());
   }
@@ -406,7 +406,7 @@ public final class BuildDependencyBuilder {
         requester,
         name,
         new PackageBuildPlan(
-            new SdistRequest.FromRequirement(
+            new SdistFetchRequest.FromRequirement(
                 line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
             entry,
             installer));
@@ -431,7 +431,7 @@ public final class BuildDependencyBuilder {
   /// Chooses the sdist for a build tool that must be built from source. Prefers the version in the
   /// application's dependencies, if the build constraints allow it. Otherwise takes the newest
   /// version before the cutoff date.
-  private Optional<SdistRequest> findSdist(
+  private Optional<SdistFetchRequest> findSdist(
       Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
     ProjectConfig config = options.installer().config();
     VersionSpecifierSet allowedVersions =
@@ -444,7 +444,7 @@ public final class BuildDependencyBuilder {
             .constraintsFor(requirement.name())
             .flatMap(constraint -> constraint.hashes().stream())
             .toList();
-    Optional<SdistRequest> pinnedSdist =
+    Optional<SdistFetchRequest> pinnedSdist =
         options
             .installer()
             .findRequirement(requirement.name())
@@ -457,7 +457,7 @@ public final class BuildDependencyBuilder {
                         .pinnedVersion()
                         .filter(allowedVersions::contains)
                         .isPresent())
-            .map(line -> new SdistRequest.FromRequirement(line, config, Optional.empty()));
+            .map(line -> new SdistFetchRequest.FromRequirement(line, config, Optional.empty()));
     DependencyCooldown cooldown = constraints.settings().excludeNewer(requirement.name());
     return pinnedSdist.or(() ->
         options.cutoffs().all().stream()
@@ -471,7 +471,7 @@ public final class BuildDependencyBuilder {
                         .stream())
             .findFirst()
             .map(candidate ->
-                new SdistRequest.BuildTool(
+                new SdistFetchRequest.BuildTool(
                     new Release(requirement.name(), candidate.version()),
                     hashes,
                     config,

@@ -11,7 +11,7 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
@@ -114,11 +114,11 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
         Set<String> sdistHashes =
             nativeFiles.isEmpty() || source.isFolder()
                 ? Set.of()
-                : SdistListing.read(source.sdist().fileName(), source.sdist().digest(), store)
+                : SdistFileListing.read(source.sdist().fileName(), source.sdist().digest(), store)
                     .files()
                     .values()
                     .stream()
-                    .map(SdistListing.Member::sha256)
+                    .map(SdistFileListing.Member::sha256)
                     .collect(Collectors.toSet());
         List<String> copied =
             nativeFiles.entrySet().stream()

@@ -16,7 +16,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.fetch.SourcePackage.Kind;
@@ -26,7 +26,7 @@ import org.asaman.engine.source.git.GitCheckoutWriter;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.source.sdist.CommitArchive;
+import org.asaman.engine.source.sdist.GitCommitArchiver;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.ProjectConfig;
@@ -62,7 +62,7 @@ public record GitDependencyArchiver(
   /// @param cachePolicy controls whether the package's cached version number is reused. A new git
   ///   tag can change the version of the same commit
   SourcePackage fetch(
-      SdistRequest.FromRequirement request,
+      SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
       PackageBuildPlan plan,
       CachePolicy cachePolicy)
@@ -123,7 +123,7 @@ public record GitDependencyArchiver(
   /// accepted, provided that it selects the same settings.
   private void requireLockedVersion(
       Version lockedVersion,
-      SdistRequest.FromRequirement request,
+      SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
       PackageBuildPlan plan)
       throws InterruptedException {
@@ -170,7 +170,7 @@ public record GitDependencyArchiver(
   /// The archive is looked up in the cache by hash. This is allowed only for bundles, because a
   /// tampered lock file could give the hash of any cached file.
   private ArchivedCommit readFromBundle(
-      SdistRequest.FromRequirement request,
+      SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
       Optional<Version> version,
       String location) {
@@ -188,7 +188,7 @@ public record GitDependencyArchiver(
   ///
   /// @param hiddenTags how many of the newest git tags to leave out of the checkout
   private Version determineVersion(
-      SdistRequest.FromRequirement request,
+      SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
       PackageBuildPlan plan,
       int hiddenTags)
@@ -231,11 +231,11 @@ public record GitDependencyArchiver(
     try (CachedGitClone repository =
         new GitCloneCache(store, environment, GitHostAllowlist.includingParentServer())
             .open(GitRemote.fromUser(target.source().repositoryUrl()))) {
-      CommitArchive.PackedCommit<Instant> packedCommit =
-          CommitArchive.packCommit(
+      GitCommitArchiver.PackedCommit<Instant> packedCommit =
+          GitCommitArchiver.packCommit(
               store,
               BuildSettings.DEFAULT_EPOCH,
-              CommitArchive.GitDirectory.INCLUDE,
+              GitCommitArchiver.GitDirectory.INCLUDE,
               tree -> {
                 GitCheckoutWriter checkout =
                     GitCheckoutWriter.fetch(repository, target.source().commit(), tree);
@@ -254,7 +254,7 @@ public record GitDependencyArchiver(
   }
 
   private SourcePackage readArchive(
-      SdistRequest.FromRequirement request,
+      SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
       Kind kind,
       ArchivedCommit archivedCommit) {

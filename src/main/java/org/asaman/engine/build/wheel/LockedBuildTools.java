@@ -12,7 +12,7 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -30,7 +30,7 @@ public final class LockedBuildTools {
   static ResolvedBuildRequirements forPackage(
       SourcePackage source, BuildPinSource.Locked pins, PythonInterpreter interpreter) {
     LockedPackage entry = pins.entry();
-    BuildSystemTable buildSystem = source.buildSystem();
+    PyprojectBuildSystem buildSystem = source.buildSystem();
     if (!source.release().equals(entry.release())) {
       throw staleLockError(pins, "its sdist is " + source.subject());
     }

@@ -12,7 +12,7 @@ import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -64,12 +64,12 @@ public record PackageSourcePreparer(
   public SourcePackage fetch(PackageBuildPlan plan) throws InterruptedException {
 
     SourcePackage source =
-        plan.sdistRequest() instanceof SdistRequest.FromRequirement request
+        plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
                 && request.line().target() instanceof RequirementTarget.Git git
             ? gitArchiver.fetch(request, git, plan, cachePolicy)
             : sourceFetcher.fetch(plan.sdistRequest());
     InstallerBuildSettings settings = plan.installerSettings(source.name());
-    if (plan.sdistRequest() instanceof SdistRequest.BuildTool) {
+    if (plan.sdistRequest() instanceof SdistFetchRequest.BuildTool) {
       checkBuildConstraints(source, settings);
     }
     return source.with(settings);
@@ -160,18 +160,18 @@ public record PackageSourcePreparer(
   /// Throws if asaman's lock file pins an sdist that the package index does not list. The check is
   /// skipped if the user's requirements pin the same sdist, for example by hash.
   private SourcePackage requireListedOnIndex(
-      PinnedBuildInputsFile pinFile, SdistRequest request, SourcePackage source) {
+      PinnedBuildInputsFile pinFile, SdistFetchRequest request, SourcePackage source) {
     switch (request) {
-      case SdistRequest.FromRequirement lineRequest ->
+      case SdistFetchRequest.FromRequirement lineRequest ->
           lineRequest
               .lockedSdist()
               .filter(_ -> !lineRequest.line().pinsSdist())
               .ifPresent(file -> sdistIndexCheck.requireListed(source.toPin(pinFile, file)));
-      case SdistRequest.BuildTool toolRequest ->
+      case SdistFetchRequest.BuildTool toolRequest ->
           toolRequest
               .lockedSdist()
               .ifPresent(file -> toolIndexCheck.requireListed(source.toPin(pinFile, file)));
-      case SdistRequest.LocalFile _ -> {}
+      case SdistFetchRequest.LocalFile _ -> {}
     }
     return source;
   }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
@@ -132,7 +132,7 @@ public record ReleaseDateFinder(CacheStore store, PackageIndexClient index) {
   private Optional<Instant> readNewestTimestamp(DistributionFile file, Digest content) {
     if (!file.isWheel()) {
       return newestPlausibleTime(
-          SdistListing.read(file.filename(), content, store).modificationTimes());
+          SdistFileListing.read(file.filename(), content, store).modificationTimes());
     }
     try (ZipArchive wheel = ZipArchive.open(store.verifiedPath(content), ArchiveLimits.DEFAULT)) {
       return newestPlausibleTime(

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
@@ -334,7 +334,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       LockTableSchema.rejectUnknownKeys(lock, LockTableSchema.CARGO_LOCK);
       cargoLocks.put(lock.string("path"), lock.string("text"));
     }
-    return new LockedCrates(table.parseEach("crates", Crate::parse), cargoLocks);
+    return new LockedCrates(table.parseEach("crates", RegistryCrate::parse), cargoLocks);
   }
 
   private static Optional<ExcludeNewerCutoff> readCutoff(TomlTableReader table) {

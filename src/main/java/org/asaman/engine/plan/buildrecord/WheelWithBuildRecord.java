@@ -19,9 +19,9 @@ import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -190,7 +190,7 @@ public record WheelWithBuildRecord(
             Optional.of(tools).filter(_ -> allToolsFromIndex),
             inputs.buildSystem().dynamicRequires(),
             new LockedCrates(
-                inputs.crates().stream().map(Crate::parse).toList(), inputs.cargoLocks()),
+                inputs.crates().stream().map(RegistryCrate::parse).toList(), inputs.cargoLocks()),
             inputs
                 .pinnedToolchain()
                 .map(toolchain -> PinnedToolchain.parse(toolchain.spec(), toolchain.packages())),
@@ -209,7 +209,7 @@ public record WheelWithBuildRecord(
             ? installer.config()
             : installer.config().withAutoBuildTag(name().hasAutoBuildTag());
     return new PackageBuildPlan(
-        new SdistRequest.FromRequirement(line, config, sdist),
+        new SdistFetchRequest.FromRequirement(line, config, sdist),
         lockedPins.isPresent() ? lockedPins.get() : recordedPins,
         installer);
   }

@@ -16,7 +16,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -161,7 +161,7 @@ public final class LocalProjectCheckout {
 
   /// Returns the project files that ended up in `sdist` although git does not track them. Files
   /// that the build generated are not reported.
-  public List<String> findUntrackedFiles(SdistListing sdist) {
+  public List<String> findUntrackedFiles(SdistFileListing sdist) {
     Set<Path> trackedPaths = new HashSet<>();
     workTrees.forEach(workTree ->
         workTree

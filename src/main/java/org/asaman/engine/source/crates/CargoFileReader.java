@@ -4,9 +4,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Reads the Cargo manifests, lock files and configuration files of one package, and limits their
-/// individual and total size. Parsing TOML takes far more memory and time than the file size
-/// suggests.
+/// Reads a package's Cargo files, such as `Cargo.toml`, with size limits per file and in total. The
+/// limits are low because parsing TOML takes far more memory and time than the file size suggests.
 final class CargoFileReader {
   private static final int MAX_FILE_BYTES = 1 << 20;
   private static final int MAX_TOTAL_BYTES = 16 << 20;

@@ -57,12 +57,12 @@ record CrateFetcher(
   private static final Pattern URL_CREDENTIALS_PATTERN = Pattern.compile("://[^\\s\"']*@");
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Downloads the dependencies of `manifests`. The result contains each `.crate` file under its
-  /// file name, and each generated `Cargo.lock` as `N.lock`, where N is an index into
-  /// `manifestsToLock`.
+  /// Downloads the crates that the given `Cargo.toml` files depend on. The result's output files
+  /// are the `.crate` archives and any generated lock files.
   ///
-  /// @param manifestsToLock the manifests that need a `Cargo.lock` generated first
-  /// @param constraints the preferred versions for the generated lock files
+  /// @param manifestsToLock the manifests that lack a `Cargo.lock`. Their generated lock files are
+  ///   named `0.lock`, `1.lock` and so on.
+  /// @param constraints the crate versions to prefer in the generated lock files
   BuildActionResult fetch(
       LocalActionExecutor executor,
       String subject,
@@ -73,7 +73,7 @@ record CrateFetcher(
       throws InterruptedException {
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addDirectory(
-        WORK_DIRECTORY + "/input", new SanitizedCargoWorkspace(store).create(subject, sourceTree));
+        WORK_DIRECTORY + "/input", new CargoWorkspaceSanitizer(store).sanitize(subject, sourceTree));
     String script = Resource.text("engine/crates/fetch.py");
     inputRoot.addFile(WORK_DIRECTORY + "/fetch.py", store.putText(script));
     byte[] request =
@@ -88,13 +88,14 @@ record CrateFetcher(
                     constraints.asOf().map(Instant::toString).orElse(""),
                     "wanted",
                     constraints.versions().stream()
-                        .map(crate -> crate.replaceFirst(Crate.FOLDER_REGEX, "$1 $2"))
+                        .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
                         .toList())));
     inputRoot.addFile(WORK_DIRECTORY + "/request.json", store.put(request));
     SortedMap<String, String> variables = libraryPath.addTo(baseVariables());
     rustToolchain.ifPresent(toolchain -> {
       toolchain.addTo(inputRoot, WORK_DIRECTORY);
-      executor.registerInput(toolchain); // Let all actions share one copy of the toolchain on disk.
+      // Let the executor mount the installed Rust toolchain, instead of copying it for each run.
+      executor.registerInput(toolchain);
       variables.put(
           "PATH", InstalledToolchain.pathEntry(WORK_DIRECTORY) + ":" + variables.get("PATH"));
     });
@@ -154,7 +155,7 @@ record CrateFetcher(
                 .toToml(REGISTRY_TABLES, SECRET_KEYS));
   }
 
-  /// Returns the digest of the named output file of [#fetch], if it exists.
+  /// Finds a file such as `itoa-1.0.11.crate` in the result of [#fetch], and returns its digest.
   static Optional<Digest> findOutput(BuildActionResult result, String name) {
     return result.findOutput(OUTPUT_DIRECTORY + "/" + name).map(BuildActionResult.OutputFile::digest);
   }

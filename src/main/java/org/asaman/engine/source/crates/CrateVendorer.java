@@ -31,22 +31,20 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Vendors a package's locked Rust crates into the cache and verifies their checksums, so that the
-/// build needs no network.
+/// Vendors a package's Rust crates, so that its build needs no network. Each crate is verified
+/// against its checksum in `Cargo.lock`.
 ///
-/// Cargo downloads the crates in a separate step. That step is skipped if all crates are already
-/// cached or were imported from an offline bundle.
+/// Cargo runs only if a crate is missing from the cache, or a `Cargo.lock` must be generated.
 ///
-/// @param executor runs Cargo, and is only requested if a download is needed
-/// @param salt identifies the system that Cargo runs on, for cache keys
-/// @param offlineLocation present in offline mode, where it tells error messages where the files
-///   were expected
+/// @param systemFingerprint identifies the system that Cargo runs on, for cache keys
+/// @param offlineLocation present only in offline mode. Error messages use this text to say where a
+///   missing crate was expected.
 public record CrateVendorer(
     CacheStore store,
     Supplier<LocalActionExecutor> executor,
     String python,
     PythonSharedLibraryPath libraryPath,
-    String salt,
+    String systemFingerprint,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
     Optional<String> offlineLocation,
@@ -56,8 +54,8 @@ public record CrateVendorer(
   ///
   /// @param subject the package's name and version, for error messages
   /// @param displayName the sdist's file name, for error messages
-  /// @param generatedLocks previously generated `Cargo.lock` files by path, for a package that
-  ///   ships none. If the map is empty, such a package gets new ones.
+  /// @param generatedLocks the `Cargo.lock` files from an earlier run, by path. They are only for a
+  ///   package that ships none. Pass an empty map to generate new ones.
   public record Request(
       String subject,
       String displayName,
@@ -71,12 +69,12 @@ public record CrateVendorer(
   public VendoredCrates vendor(Request request) throws InterruptedException {
     validateGeneratedLocks(request);
     CargoFileReader fileReader = new CargoFileReader(store, request.displayName());
-    CargoConfiguration configuration =
-        new CargoConfiguration(readConfigurations(request, fileReader));
+    CargoConfigGenerator configGenerator =
+        new CargoConfigGenerator(readConfigurations(request, fileReader));
     SortedMap<String, Digest> generatedLocks = new TreeMap<>();
-    TreeSet<Crate> crates = new TreeSet<>();
+    TreeSet<RegistryCrate> crates = new TreeSet<>();
     List<GitCrate> gitCrates = new ArrayList<>();
-    if (!configuration.hasVendoredCrates()) {
+    if (!configGenerator.hasVendoredCrates()) {
       SortedMap<String, Digest> locks = new TreeMap<>();
       request
           .cargoFiles()
@@ -89,14 +87,14 @@ public record CrateVendorer(
       }
       locks.forEach((path, content) -> {
         String text = fileReader.read(path, content);
-        crates.addAll(CargoLock.parseRegistryCrates(request.displayName() + ": " + path, text));
-        gitCrates.addAll(CargoLock.parseGitCrates(request.displayName() + ": " + path, text));
+        crates.addAll(CargoLockParser.parseRegistryCrates(request.displayName() + ": " + path, text));
+        gitCrates.addAll(CargoLockParser.parseGitCrates(request.displayName() + ": " + path, text));
       });
       fetchIfMissing(request, crates, locks.keySet(), generatedLocks);
     }
     MerkleTreeBuilder vendorTree = new MerkleTreeBuilder();
     Set<String> folderNames = new HashSet<>();
-    for (Crate crate : crates) {
+    for (RegistryCrate crate : crates) {
       if (!folderNames.add(crate.folderName())) {
         throw vendoringError(request, "its locks pin two different crates " + crate.folderName());
       }
@@ -116,13 +114,14 @@ public record CrateVendorer(
         List.copyOf(crates),
         !gitCrates.isEmpty(),
         vendorTree.store(store),
-        store.put(configuration.render(request.rustFlags(), gitReplacements)),
-        configuration.targetsNativeCpu(),
+        store.put(configGenerator.render(request.rustFlags(), gitReplacements)),
+        configGenerator.targetsNativeCpu(),
         generatedLocks);
   }
 
-  /// Throws unless every generated lock is the `Cargo.lock` of a manifest in a package that ships
-  /// no lock. This keeps a build lock from replacing other source files.
+  /// Validates the `Cargo.lock` files that asaman's lock file adds to a package. Each must be next
+  /// to a `Cargo.toml`, and the package must not ship its own. Otherwise a tampered lock file could
+  /// overwrite source files.
   private static void validateGeneratedLocks(Request request) {
     Set<String> allowedPaths =
         request.cargoFiles().manifests().stream()
@@ -157,12 +156,12 @@ public record CrateVendorer(
     return new MerkleTreeStore(store).findFile(request.sourceTree(), path).orElseThrow();
   }
 
-  /// Returns the cached `.crate` file with the crate's checksum.
+  /// Finds a `.crate` file in the cache by its checksum.
   ///
-  /// A `Cargo.lock` from a build lock or build record could name the hash of any file in the cache.
-  /// Except in offline mode, its crates are therefore accepted only if Cargo has downloaded that
-  /// file under the crate's name.
-  private Optional<Digest> findCachedCrate(Request request, Crate crate) {
+  /// A checksum from asaman's lock file or a build record could be forged to select any cached
+  /// file. In that case, Cargo must have downloaded the file under this crate's name before.
+  /// Offline mode skips this check.
+  private Optional<Digest> findCachedCrate(Request request, RegistryCrate crate) {
     return store
         .findBySha256(crate.sha256())
         .filter(_ ->
@@ -175,8 +174,8 @@ public record CrateVendorer(
     return Digest.ofLines("fetched crate 1", fileName, sha256);
   }
 
-  /// Generates a `Cargo.lock` for each manifest of a package that ships none. The results are
-  /// cached, so that all builds with this cache use the same versions.
+  /// Generates the `Cargo.lock` files for a package that has none. They are cached, so that later
+  /// builds use the same crate versions.
   private SortedMap<String, Digest> generateLocks(Request request) throws InterruptedException {
     SortedMap<String, Digest> locks = new TreeMap<>();
     Optional<BuildActionResult> cargoResult = Optional.empty();
@@ -189,7 +188,7 @@ public record CrateVendorer(
               request.sourceTree().toString(),
               path,
               newFetcher().cacheKey(),
-              salt + request.constraints().cacheKey());
+              systemFingerprint + request.constraints().cacheKey());
       Optional<Digest> lock = store.findDigest(key).filter(store::has);
       if (lock.isEmpty()) {
         if (cargoResult.isEmpty()) {
@@ -207,7 +206,7 @@ public record CrateVendorer(
   /// Runs Cargo to download the crates, unless all of them are already cached.
   private void fetchIfMissing(
       Request request,
-      Collection<Crate> crates,
+      Collection<RegistryCrate> crates,
       Collection<String> lockPaths,
       SortedMap<String, Digest> generatedLocks)
       throws InterruptedException {
@@ -216,8 +215,8 @@ public record CrateVendorer(
     }
   }
 
-  /// Downloads the crates that only the build lock pins, even if they are cached. Fails if one of
-  /// them was deleted from the registry.
+  /// Checks that the registry still has the crates in `request.generatedLocks()`, by downloading
+  /// them again even if they are cached. Throws if a crate was deleted.
   public void refetch(Request request) throws InterruptedException {
     if (!request.generatedLocks().isEmpty()) {
       validateGeneratedLocks(request);
@@ -239,7 +238,8 @@ public record CrateVendorer(
     BuildActionResult _ = runCargo(request, sourceTree, manifests, List.of());
   }
 
-  /// Runs Cargo, and indexes each downloaded crate in the cache by the hash of its actual content.
+  /// Runs Cargo to download crates. Each crate is hashed and cached, so that it can later be found
+  /// by its SHA-256.
   private BuildActionResult runCargo(
       Request request, Digest sourceTree, List<String> manifests, List<String> manifestsToLock)
       throws InterruptedException {
@@ -283,7 +283,7 @@ public record CrateVendorer(
 
   /// Unpacks a crate into the cache and returns the directory's digest. Adds the
   /// `.cargo-checksum.json` that Cargo requires of vendored crates.
-  private Digest unpack(Crate crate, Digest archive) {
+  private Digest unpack(RegistryCrate crate, Digest archive) {
     Digest key = Digest.ofUtf8("crate 1\n" + crate);
     Optional<Digest> cachedFolder =
         store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));

@@ -17,11 +17,11 @@ record GitCrate(String name, String url, String reference, String commit, GitRem
   private static final Pattern SOURCE_PATTERN =
       Pattern.compile("git\\+([^?#]+)(?:\\?((?:branch|tag|rev)=[^#&]+))?#([0-9a-f]{40})");
 
-  /// Parses a `git+URL#COMMIT` source from a `Cargo.lock`. An untrusted package can name any URL,
-  /// so only known code hosts are allowed, and they are contacted without credentials.
+  /// Parses a `git+URL#COMMIT` source from a `Cargo.lock`. A malicious package could name any URL,
+  /// so only well-known hosts such as GitHub are allowed. They are contacted without credentials.
   static GitCrate parse(String name, String source) {
     Matcher matcher = SOURCE_PATTERN.matcher(source);
-    if (!matcher.matches() || !Crate.NAME_PATTERN.matcher(name).matches()) {
+    if (!matcher.matches() || !RegistryCrate.NAME_PATTERN.matcher(name).matches()) {
       throw new IllegalArgumentException("the crate " + name + " is not pinned to a whole commit");
     }
     String repositoryUrl =

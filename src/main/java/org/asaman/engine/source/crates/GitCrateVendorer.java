@@ -17,7 +17,7 @@ import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCheckoutWriter;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
-import org.asaman.engine.source.sdist.CommitArchive;
+import org.asaman.engine.source.sdist.GitCommitArchiver;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -28,19 +28,18 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Vendors crates from git repositories, so that Cargo can build them offline.
 ///
-/// A crate can inherit settings from its workspace, so the whole commit is placed in a hidden
-/// folder next to the registry crates. Its `.asaman` subfolder holds a symlink to each crate, and
-/// serves as Cargo's source replacement for the repository.
+/// A crate can inherit settings from its workspace, so the whole commit is copied to
+/// `crates/.COMMIT`. Cargo finds the crates through symlinks in `crates/.COMMIT/.asaman`.
 ///
-/// @param offlineLocation present in offline mode, where it tells error messages where the files
-///   were expected
+/// @param offlineLocation present only in offline mode. Error messages use this text to say where a
+///   missing crate was expected.
 record GitCrateVendorer(
     CacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
   private static final int MAX_COMMITS = 50;
   private static final String MANIFEST = "Cargo.toml";
 
-  /// Adds the crates' commits to `vendorTree`, and returns the Cargo configuration (TOML) that
-  /// redirects their git URLs there.
+  /// Adds a checkout of each crate's commit to `vendorTree`. Returns the TOML that makes Cargo use
+  /// these checkouts instead of the git URLs.
   String addTo(MerkleTreeBuilder vendorTree, List<GitCrate> crates, String displayName) {
     Map<String, List<GitCrate>> cratesByCommit =
         crates.stream()
@@ -132,10 +131,10 @@ record GitCrateVendorer(
     try (CachedGitClone repository =
         new GitCloneCache(store, environment, new GitHostAllowlist(List.of())).open(crate.remote())) {
       Digest archive =
-          CommitArchive.packCommit(
+          GitCommitArchiver.packCommit(
                   store,
                   0,
-                  CommitArchive.GitDirectory.EXCLUDE,
+                  GitCommitArchiver.GitDirectory.EXCLUDE,
                   tree -> {
                     GitCheckoutWriter.fetch(repository, crate.commit(), tree).write(List.of());
                     return tree;

@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The Rust crates that a build lock or build record pins for one package.
+/// The exact Rust crates that one Python package is built with, as saved in asaman's lock file or
+/// in a wheel's build record.
 ///
-/// @param generatedLocks the text of each `Cargo.lock` that asaman generated because the package
-///   ships none, by path in the source tree
-public record LockedCrates(List<Crate> crates, SortedMap<String, String> generatedLocks) {
+/// @param generatedLocks if the package has no `Cargo.lock`, asaman generates them. This maps their
+///   paths to their text.
+public record LockedCrates(List<RegistryCrate> crates, SortedMap<String, String> generatedLocks) {
   /// The value for a package that uses no crates.
   public static final LockedCrates NONE = new LockedCrates(List.of(), new TreeMap<>());
 

@@ -6,15 +6,14 @@ import org.asaman.formats.digest.Digest;
 
 /// The crates and configuration that Cargo needs to build a package offline.
 ///
-/// @param crates the registry crates in the package's lock files, sorted
-/// @param tree the cached vendor directory, with one folder per crate as in a Cargo directory
-///   source
+/// @param crates the registry crates in the package's `Cargo.lock` files, sorted
+/// @param tree the cached vendor directory, with one folder per crate
 /// @param configuration a Cargo `config.toml` that points to the vendor directory
 /// @param targetsNativeCpu true if the package's own configuration sets `target-cpu=native`
-/// @param generatedLocks each `Cargo.lock` that asaman generated because the package ships none, by
-///   path in the source tree
+/// @param generatedLocks the `Cargo.lock` files that asaman generated, by path; empty if the
+///   package has its own
 public record VendoredCrates(
-    List<Crate> crates,
+    List<RegistryCrate> crates,
     boolean usesGit,
     Digest tree,
     Digest configuration,

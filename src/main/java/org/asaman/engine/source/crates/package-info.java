@@ -1,6 +1,6 @@
-/// Downloads and vendors the Rust crates that a package depends on, so that its build needs no
-/// network. Cargo downloads them in a sandbox that sees only sanitized manifests, and asaman
-/// verifies their checksums.
+/// Downloads and vendors a package's Rust crates, so that its build needs no network. Cargo
+/// downloads the crates in a sandbox, after asaman has removed untrusted URLs from each
+/// `Cargo.toml`. asaman then verifies the crates' checksums.
 ///
 /// Start at [CrateVendorer].
 package org.asaman.engine.source.crates;

@@ -1,12 +1,14 @@
 package org.asaman.engine.source.fetch;
 
 import java.util.Optional;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 
-/// The result of parsing an sdist. It is cached as JSON, so the component names must not change.
+/// The result of parsing an sdist.
+///
+/// Do not rename these fields: they are the JSON keys in the cache.
 ///
 /// @param tree the digest of the unpacked source tree
 /// @param stated the `NAME==VERSION` from PKG-INFO, if the sdist has that file
@@ -15,7 +17,7 @@ record SdistMetadata(
     Digest tree,
     Optional<String> stated,
     Optional<String> requiresPython,
-    BuildSystemTable buildSystem,
+    PyprojectBuildSystem buildSystem,
     CargoFilePaths cargo) {
 
   Optional<Release> release() {

@@ -10,11 +10,11 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.CargoFilePaths;
-import org.asaman.engine.source.sdist.PkgInfo;
+import org.asaman.engine.source.sdist.PkgInfoReader;
 import org.asaman.engine.source.sdist.SdistReader;
-import org.asaman.engine.source.sdist.SourceTarball;
+import org.asaman.engine.source.sdist.RepackedSdistTarball;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTreeEditor;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -25,15 +25,15 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
-/// Unpacks downloaded sdists and caches the results. Applies any changes from the user's settings:
-/// first extra sources, then patches.
+/// Unpacks downloaded sdists into the cache. The user's settings can add extra files to an sdist
+/// and patch it, in that order.
 record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSourceFetcher) {
 
-  /// Returns an sdist's cached metadata, or reads the sdist on a cache miss.
+  /// Returns an sdist's metadata from the cache, or unpacks the sdist on a cache miss.
   ///
-  /// The source files may have been pruned from the cache. Normally [#inputDirectory] checks that
-  /// just before the build. Rust packages are checked here, because their Cargo files are read
-  /// earlier.
+  /// Cache pruning may have deleted the unpacked files. A Rust package is then unpacked again now,
+  /// because its Cargo files are needed early. For other packages, [#inputDirectory] restores the
+  /// files just before the build.
   ///
   /// @param settingsFile the file that `config` came from, for error messages
   SdistMetadata loadMetadata(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
@@ -45,14 +45,13 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
         .orElseGet(() -> unpack(sdist, config, settingsFile));
   }
 
-  /// Returns true if the cache still has the top-level files that asaman parses, such as
-  /// `pyproject.toml`. They can get pruned, because a build from a [SourceTarball] neither restores
-  /// them nor marks them as used.
+  /// Returns true if the cache still has the sdist's metadata files, such as `pyproject.toml`.
+  /// Builds read a tar archive instead of these files, so cache pruning may delete them as unused.
   private boolean hasMetadataFiles(Digest tree) {
     try {
       return new MerkleTreeStore(store)
           .readEntries(tree).entrySet().stream()
-              .filter(entry -> SourceTarball.METADATA_FILES.contains(entry.getKey()))
+              .filter(entry -> RepackedSdistTarball.METADATA_FILES.contains(entry.getKey()))
               .allMatch(entry ->
                   !(entry.getValue() instanceof MerkleTreeDirectory.Node.File file)
                       || store.has(file.content()));
@@ -87,7 +86,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
   }
 
   private Optional<SdistMetadata> repackAsTarball(SdistFile sdist) {
-    return SourceTarball.repack(sdist.fileName(), sdist.digest(), store)
+    return RepackedSdistTarball.repack(sdist.fileName(), sdist.digest(), store)
         .map(tarball -> {
           Digest treeDigest = SourceFetcher.toMerkleTree(tarball.files()).storeTopLevel(store);
           store.putValue(tarKey(treeDigest), tarball.tar());
@@ -119,9 +118,9 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
     SdistMetadata metadata =
         new SdistMetadata(
             treeDigest,
-            PkgInfo.readRelease(tree, store, sdist.fileName()).map(Release::toString),
-            PkgInfo.readRequiresPython(tree, store),
-            BuildSystemTable.read(tree.subtree(config.directory()), store, sdist.fileName()),
+            PkgInfoReader.readRelease(tree, store, sdist.fileName()).map(Release::toString),
+            PkgInfoReader.readRequiresPython(tree, store),
+            PyprojectBuildSystem.read(tree.subtree(config.directory()), store, sdist.fileName()),
             CargoFilePaths.find(tree, ""));
     JsonCache.put(store, metadataKey(sdist, config), metadata);
     return metadata;

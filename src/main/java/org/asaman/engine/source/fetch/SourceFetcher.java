@@ -20,7 +20,7 @@ import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.source.fetch.SourcePackage.Kind;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
@@ -50,19 +50,20 @@ public record SourceFetcher(
     PackageIndexClient index,
     Function<ProjectName, PrereleaseMode> prereleases,
     Version pythonVersion) {
-  /// The cache entry for an sdist found on an index. The component names are stored as JSON.
+  /// The cache entry for an sdist found on an index. Do not rename these fields: they are the JSON
+  /// keys in the cache.
   private record CachedSdist(String release, SdistFile file) {}
 
-  public SourcePackage fetch(SdistRequest request) {
+  public SourcePackage fetch(SdistFetchRequest request) {
     return request
         .project()
         .map(name -> index.withFetchLock(name, () -> fetchAndRead(request)))
         .orElseGet(() -> fetchAndRead(request));
   }
 
-  private SourcePackage fetchAndRead(SdistRequest request) {
+  private SourcePackage fetchAndRead(SdistFetchRequest request) {
     return switch (request) {
-      case SdistRequest.LocalFile(Path path, ProjectConfig config, Kind kind) ->
+      case SdistFetchRequest.LocalFile(Path path, ProjectConfig config, Kind kind) ->
           readPackage(
               kind,
               importLocalFile(path, List.of()),
@@ -70,7 +71,7 @@ public record SourceFetcher(
               Optional.empty(),
               config,
               Optional.empty());
-      case SdistRequest.FromRequirement(
+      case SdistFetchRequest.FromRequirement(
               RequirementLine line,
               ProjectConfig config,
               Optional<DistributionFile> lockedSdist) -> {
@@ -84,7 +85,7 @@ public record SourceFetcher(
                 Kind.ARCHIVE, file, line.target().name(), pinnedVersion, config, Optional.of(line))
             .withUploadTimeFrom(line.files());
       }
-      case SdistRequest.BuildTool(
+      case SdistFetchRequest.BuildTool(
               Release release,
               List<Hash> hashes,
               ProjectConfig config,
@@ -101,7 +102,8 @@ public record SourceFetcher(
     };
   }
 
-  /// Reads an archive of a repository. The project may be in a subdirectory.
+  /// Reads a local archive of a git repository as a source package. The Python project may be in a
+  /// subdirectory.
   public SourcePackage readArchive(Path archive, Release release, PackageBuildConfig config) {
     return readArchive(Kind.ARCHIVE, importLocalFile(archive, List.of()), release, config);
   }
@@ -114,8 +116,8 @@ public record SourceFetcher(
   /// Creates a source package from the files of a local checkout.
   ///
   /// @param folder the project path that the user gave, for messages
-  /// @param packageConfig the package's settings, whose `directory` locates the project within
-  ///   `files`
+  /// @param packageConfig the package's settings. Its `directory` is the project's subdirectory in
+  ///   the checkout.
   public SourcePackage readFolder(SourceTree files, Path folder, PackageBuildConfig packageConfig) {
     Digest tree = storeTree(files, store);
     String displayName =
@@ -130,13 +132,13 @@ public record SourceFetcher(
             tree,
             Optional.empty(),
             Optional.empty(),
-            BuildSystemTable.readFromCheckout(files, packageConfig.directory(), store, folder),
+            PyprojectBuildSystem.readFromCheckout(files, packageConfig.directory(), store, folder),
             CargoFilePaths.find(files, packageConfig.directory())),
         packageConfig);
   }
 
-  /// Returns an additional source file that the settings request. On a cache miss, downloads it and
-  /// verifies its hashes.
+  /// Downloads a file that the user's settings add to an sdist, verifies its hashes, and returns
+  /// its digest. Skips the download if the file is cached.
   public Digest fetchExtraSource(ExtraSource source) {
     return source.hashes().stream()
         .flatMap(hash -> store.findBySha256(hash.hex()).stream())
@@ -180,8 +182,8 @@ public record SourceFetcher(
     return new SdistUnpacker(store, this::fetchExtraSource);
   }
 
-  /// Returns the sdist's upload time. Queries the index only if the time is neither known nor
-  /// cached.
+  /// Returns the time at which the sdist was uploaded to the package index. Queries the index only
+  /// if neither `source` nor the cache has the time.
   public Optional<Instant> findUploadTime(SourcePackage source) {
     return source
         .sdist()
@@ -192,8 +194,8 @@ public record SourceFetcher(
         .or(() -> queryUploadTime(source));
   }
 
-  /// Looks up the upload time of an sdist that was not downloaded from the index, by matching its
-  /// hash there, and caches the result.
+  /// Asks the package index for an sdist's upload time, and caches the answer. The sdist is matched
+  /// by hash, so this also works for a local file.
   private Optional<Instant> queryUploadTime(SourcePackage source) {
     SdistFile sdist = source.sdist();
     Hash hash = Hash.sha256(sdist.digest().hash());
@@ -214,9 +216,9 @@ public record SourceFetcher(
     return JsonCache.find(store, cacheKey(sha256), CachedSdist.class);
   }
 
-  /// Returns the cache key for an sdist's index metadata, which saves repeated queries for a known
-  /// hash. The key includes the configured indexes, so data from an index is ignored once that
-  /// index is no longer used.
+  /// Returns the cache key for what the index reports about an sdist, such as its upload time. The
+  /// key includes the index URLs, so switching to another index does not reuse the old index's
+  /// data.
   private Digest cacheKey(String sha256) {
     return Digest.ofUtf8("sdist 3\n" + index.describeLocations() + "\n" + sha256);
   }
@@ -260,11 +262,10 @@ public record SourceFetcher(
         line.target().name());
   }
 
-  /// Fetches an sdist whose file name and hash are locked, without searching the index for
-  /// candidates.
+  /// Fetches the exact sdist that a lock file names, without searching the index for candidates.
   ///
-  /// @param expectedHashes the requirement's hashes, which are checked in addition to the locked
-  ///   hash
+  /// @param expectedHashes the requirement's `--hash` values, which are checked in addition to the
+  ///   lock file's hash
   private SdistFile fetchLocked(
       DistributionFile file, List<Hash> expectedHashes, Optional<ProjectName> name) {
     Digest digest =
@@ -325,8 +326,8 @@ public record SourceFetcher(
       ProjectConfig config,
       Optional<RequirementLine> line) {
     SdistMetadata metadata = unpacker().loadMetadata(file, PackageBuildConfig.NONE, "");
-    // Without PKG-INFO, the version comes from the file name. Prefer the name in the requirement,
-    // so that a lock cannot change the version by renaming the file.
+    // Without PKG-INFO, the version comes from the sdist's file name. Take that name from the
+    // requirement's URL or path, because a tampered lock file could rename the sdist.
     String fileName =
         line.filter(_ -> metadata.release().isEmpty())
             .flatMap(SourceFetcher::archiveName)
@@ -367,8 +368,8 @@ public record SourceFetcher(
         InstallerBuildSettings.NONE);
   }
 
-  /// Returns the sdist's name and version. Throws if PKG-INFO, the request and the file name
-  /// disagree.
+  /// Returns the sdist's name and version. Throws if PKG-INFO and the file name disagree with each
+  /// other, or with the expected `name` and `version`.
   private static Release identifyRelease(
       SdistFile file,
       List<Release> fileNameReleases,

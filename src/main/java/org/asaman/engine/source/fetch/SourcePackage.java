@@ -11,9 +11,9 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.LockedDistributionVerifier;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.CargoFilePaths;
-import org.asaman.engine.source.sdist.SourceTextReader;
+import org.asaman.engine.source.sdist.SourceTextFileReader;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -26,15 +26,13 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// A fetched and verified sdist or project folder, with the metadata and settings needed to build
-/// it.
+/// An sdist or project folder that is ready to build, with its metadata and settings.
 ///
-/// @param tree the cached source directory, without the archive's top-level folder and with the
-///   user's patches and extra sources applied
+/// @param tree the unpacked source in the cache, with the user's patches and extra files
 /// @param requiresPython the `Requires-Python` value from PKG-INFO, if any
-/// @param config the overrides from the user's settings and from the requirement
-/// @param lockedUploadTime the sdist's upload time according to the application's lock
-/// @param pins the toolchain pins specific to this package's hermetic build
+/// @param config the user's build settings for this package
+/// @param lockedUploadTime the sdist's upload time according to a lock file such as `uv.lock`
+/// @param pins the extra inputs for a `--hermetic` build of this package, such as a Rust compiler
 /// @param installer the build settings that uv or pip would apply to this package
 public record SourcePackage(
     ProjectName name,
@@ -42,7 +40,7 @@ public record SourcePackage(
     SdistFile sdist,
     Digest tree,
     Optional<String> requiresPython,
-    BuildSystemTable buildSystem,
+    PyprojectBuildSystem buildSystem,
     CargoFilePaths cargo,
     PackageBuildConfig config,
     Optional<Instant> lockedUploadTime,
@@ -53,9 +51,10 @@ public record SourcePackage(
   public enum Kind {
     /// An archive supplied by the user or downloaded from an index.
     ARCHIVE,
-    /// An archive that asaman created from a locked git commit.
+    /// An archive that asaman created from the pinned commit of a git dependency.
     COMMIT,
-    /// Like [#COMMIT], but includes the git history so that the backend can determine the version.
+    /// An archive of a git commit whose package version is not yet known. It includes the git
+    /// history, from which the build backend can compute the version.
     UNVERSIONED_COMMIT,
     /// A local project folder.
     FOLDER,
@@ -65,10 +64,12 @@ public record SourcePackage(
 
   private static final long LARGE_SDIST_BYTES = 10_000_000;
 
-  /// The name and version used for a project folder until its backend reports the real ones.
+  /// Stands in for a project folder's name and version until the build backend reports them.
   public static final Release PLACEHOLDER_RELEASE = Release.parse("project==0");
 
-  /// Returns a copy with the upload time of the locked file that matches this sdist's hash.
+  /// Returns a copy with `lockedUploadTime` set from a lock file such as `uv.lock`.
+  ///
+  /// @param files the lock file's entries for this package. The sdist's entry is found by its hash.
   SourcePackage withUploadTimeFrom(List<LockedFile> files) {
     Hash hash = Hash.sha256(sdist.digest().hash());
     Optional<Instant> lockedUpload =
@@ -117,8 +118,9 @@ public record SourcePackage(
         newInstaller);
   }
 
-  /// Describes how `pinFile` pins this sdist, for validation by [LockedDistributionVerifier]. The URL is
-  /// included for a lock, but not for a build record or recipe.
+  /// Returns what `pinFile` claims about this sdist, for [LockedDistributionVerifier] to validate:
+  /// its release, file name and hash. The download URL is included only if `pinFile` is a lock
+  /// file.
   public LockedDistributionVerifier.Pin toPin(PinnedBuildInputsFile pinFile, DistributionFile file) {
     return new LockedDistributionVerifier.Pin(
         pinFile,
@@ -140,7 +142,9 @@ public record SourcePackage(
     return PackageBuildConfig.mergeMaps(installer.configSettings(), config.configSettings());
   }
 
-  /// A cached sdist archive and its origin. The component names are stored as JSON.
+  /// A cached sdist archive and its origin.
+  ///
+  /// Do not rename these fields: they are the JSON keys in the cache.
   ///
   /// @param url the download URL without credentials, or only the file name for a local file
   public record SdistFile(
@@ -152,8 +156,8 @@ public record SourcePackage(
     }
   }
 
-  /// Returns the label used in messages and in the build path: the name and version, or a
-  /// description of the project folder.
+  /// Returns a label such as `numpy 2.0.0` or `the project in src/app`. It is used in messages and
+  /// to name the build directory.
   public String subject() {
     return isFolder() ? sdist.fileName() : name + " " + version;
   }
@@ -162,8 +166,8 @@ public record SourcePackage(
     return new Release(name, version);
   }
 
-  /// Returns the static build requirements as unparsed strings. The backend may request more when
-  /// it runs.
+  /// Returns the build requirements from `pyproject.toml` and from settings, as unparsed strings.
+  /// The build backend may request more when it runs.
   public List<String> buildRequirements() {
     return Stream.of(
             config.buildRequires().orElse(buildSystem.requires()),
@@ -193,8 +197,8 @@ public record SourcePackage(
                 requirement -> requirement.matches("(?is)(meson|ninja|cmake|scikit[-_]build).*"));
   }
 
-  /// Returns true if the build requirements that the backend requests apply, which they do unless
-  /// the user's settings replace them.
+  /// Returns true if asaman should install the extra requirements that the build backend asks for.
+  /// Returns false if the user's settings replace all build requirements.
   public boolean usesBackendRequirements() {
     return config.buildRequires().isEmpty();
   }
@@ -209,13 +213,14 @@ public record SourcePackage(
     return kind == Kind.FOLDER;
   }
 
-  /// Returns true for the user's own project, either as a folder or as the sdist built from it.
-  public boolean isOwnProject() {
+  /// Returns true for a local project folder, or for an sdist that this run built from such a
+  /// folder.
+  public boolean isLocalProject() {
     return isFolder() || kind == Kind.PROJECT_SDIST;
   }
 
-  /// Returns a TOML snippet to print after a hint, showing `setting` in this package's table of the
-  /// settings file.
+  /// Returns example TOML for an error message. It shows the user how to add `setting` for this
+  /// package.
   public String settingSnippet(String setting) {
     return config.file().formatHint(isFolder() ? "YOUR-PROJECT" : name.value(), setting);
   }
@@ -225,13 +230,14 @@ public record SourcePackage(
     return "[" + config.file().tableName(name.value()) + "] of " + config.file().path();
   }
 
-  /// Converts a path relative to the project directory into a path relative to the source root.
+  /// Prepends the project's subdirectory, if any, to `path`. For a project in `python/`, `setup.py`
+  /// becomes `python/setup.py`.
   public String resolveProjectPath(String path) {
     return config.directory().isEmpty() ? path : config.directory() + "/" + path;
   }
 
   /// Passes the project's files to `reader`, with the user's patches applied.
-  public void readTextFiles(SourceTextReader reader, CacheStore store) {
+  public void readTextFiles(SourceTextFileReader reader, CacheStore store) {
     if (isFolder() || config.changesSource()) {
       MerkleTreeStore treeStore = new MerkleTreeStore(store);
       treeStore
@@ -247,9 +253,9 @@ public record SourcePackage(
     }
   }
 
-  /// Returns a copy with asaman's default package settings added. The user's own project is
-  /// returned unchanged.
+  /// Returns a copy with asaman's built-in settings for this package added. They never apply to the
+  /// user's local project, which is returned unchanged.
   public SourcePackage withDefaults(BuiltInPackageSettings defaults) {
-    return isOwnProject() ? this : with(defaults.mergeWithUserConfig(config, installer, release()));
+    return isLocalProject() ? this : with(defaults.mergeWithUserConfig(config, installer, release()));
   }
 }

@@ -1,5 +1,6 @@
-/// Fetches sdists from an index, a URL or a local path, verifies their hashes, and applies the
-/// user's patches and extra sources. The result is a [SourcePackage] that is ready to build.
+/// Fetches sdists from an index, a URL or a local path, and verifies their hashes. Then applies any
+/// patches and extra files from the user's settings. The result is a [SourcePackage] that is ready
+/// to build.
 ///
 /// Start at [SourceFetcher].
 package org.asaman.engine.source.fetch;

@@ -21,11 +21,11 @@ import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// An sdist rewritten in canonical form, so that its bytes depend only on the files' paths,
-/// contents and executable bits, and on one timestamp.
+/// An sdist that was repacked to be reproducible. Its bytes depend only on one timestamp and on
+/// each file's path, content and executable bit.
 ///
-/// @param changes descriptions of the differences from the original sdist, without trailing
-///   periods; empty if both are byte-identical
+/// @param changes what the repacking changed, such as "set the time of 3 members"; empty if no byte
+///   changed
 public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
   private static final String SUFFIX = ".tar.gz";
 
@@ -34,14 +34,15 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     return file.toString().endsWith(SUFFIX);
   }
 
-  /// Writes the canonical form of `sdist` into `folder` under the same file name. The folder must
-  /// be private to the caller, and also receives temporary files.
+  /// Writes a reproducible copy of `sdist` into `folder`, under the same file name. Temporary files
+  /// also go there, so nothing else may use the folder.
   public static CanonicalSdist write(Path sdist, Path folder, long epochSecond) {
     return write(sdist, folder, epochSecond, Map.of());
   }
 
-  /// Writes the canonical form of `sdist`, and adds `extraFiles` (keyed by file name) next to
-  /// PKG-INFO.
+  /// Writes a reproducible copy of `sdist` into `folder`.
+  ///
+  /// @param extraFiles files to add next to PKG-INFO, by file name
   public static CanonicalSdist write(
       Path sdist, Path folder, long epochSecond, Map<String, Path> extraFiles) {
     Path file = folder.resolve(String.valueOf(sdist.getFileName()));
@@ -69,8 +70,8 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     }
   }
 
-  /// Extracts an sdist's files to numbered temporary files. Also records the tar headers, to report
-  /// what canonicalization changes.
+  /// Extracts an sdist's files to numbered temporary files. Also keeps the original tar headers, to
+  /// report which timestamps, owners and modes the repacking changes.
   private static final class MemberCollector implements ArchiveMemberSink {
     private final Path folder;
     private final SortedMap<String, Item> items = new TreeMap<>();
@@ -121,19 +122,21 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
           .findFirst();
     }
 
-    /// Returns the archive members by path, omitting the entries of non-empty folders.
+    /// Returns the archive members to write, by path. A folder gets its own entry only if it is
+    /// empty.
     SortedMap<String, Item> canonicalItems() {
       SortedMap<String, Item> canonicalItems = new TreeMap<>(items);
       canonicalItems
           .keySet()
           .removeIf(path ->
               items.get(path) instanceof Item.Folder
-                  // '0' follows '/' in ASCII.
+                  // This range holds all paths inside the folder, because '0' follows '/' in ASCII.
                   && !items.subMap(path + "/", path + "0").isEmpty());
       return canonicalItems;
     }
 
-    /// Describes how the canonical archive differs from the original.
+    /// Describes how the repacked sdist differs from the original, for example in file order or
+    /// timestamps.
     List<String> describeChanges(long epochSecond) {
       List<String> changes = new ArrayList<>();
       SortedMap<String, Item> canonicalItems = canonicalItems();

@@ -7,8 +7,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 
-/// The paths of Cargo's files in a source tree, relative to its root and separated by '/'. The
-/// component names are stored as JSON.
+/// The paths of Cargo's files in a source tree, relative to its root and separated by '/'.
+///
+/// Do not rename these fields: they are the JSON keys in the cache.
 ///
 /// @param manifests the outermost `Cargo.toml` files, which have no other manifest in a parent
 ///   folder
@@ -16,8 +17,8 @@ import org.asaman.engine.source.sdist.SourceTree.Entry;
 /// @param configurations the `.cargo/config.toml` files in the root and next to those manifests
 public record CargoFilePaths(
     List<String> manifests, List<String> locks, List<String> configurations) {
-  /// Copies the lists. This also rejects nulls from a cache entry that another asaman version wrote
-  /// without these fields.
+  /// Copies the lists, and throws if one is null. A list can be null in cached JSON from another
+  /// asaman version.
   public CargoFilePaths {
     manifests = List.copyOf(manifests);
     locks = List.copyOf(locks);
@@ -26,7 +27,7 @@ public record CargoFilePaths(
 
   /// Finds the Cargo files in `directory`, its subfolders and its parent folders.
   public static CargoFilePaths find(SourceTree tree, String directory) {
-    // Each folder ends in a slash, except for the root, which is "".
+    // Collect the folders that contain a Cargo.toml, such as "rust/", or "" for the root.
     SortedSet<String> folders = new TreeSet<>();
     for (String path : tree.entries().keySet()) {
       if (("/" + path).endsWith("/Cargo.toml") && tree.entries().get(path) instanceof Entry.File) {
@@ -40,7 +41,8 @@ public record CargoFilePaths(
       return new CargoFilePaths(List.of(), List.of(), List.of());
     }
     List<String> outermostFolders = new ArrayList<>();
-    // In sorted order, subfolders directly follow their parent.
+    // Skip nested folders. They sort directly after their parent, so comparing with the last kept
+    // folder is enough.
     for (String folder : folders) {
       if (outermostFolders.isEmpty() || !folder.startsWith(outermostFolders.getLast())) {
         outermostFolders.add(folder);

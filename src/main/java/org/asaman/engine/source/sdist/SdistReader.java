@@ -20,11 +20,11 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 
-/// Reads an sdist into the content-addressed cache. It never uses a member's path as a path on
-/// disk, and never runs the sdist's code.
+/// Reads an sdist's files into the cache. This is safe for untrusted sdists: files are stored by
+/// hash rather than by path, and no code is run.
 ///
-/// All members must be inside a single top-level folder. That folder may have any name, and is
-/// stripped from the paths.
+/// All files must be inside one top-level folder, such as `demo-1.0/`. That folder may have any
+/// name, and is stripped from the paths.
 public final class SdistReader implements ArchiveMemberSink {
   /// Stores the content of an archive member and returns its digest.
   interface ContentWriter {
@@ -158,8 +158,8 @@ public final class SdistReader implements ArchiveMemberSink {
         .orElseThrow(() -> invalidArchive(path, "stands beside the top folder of the source"));
   }
 
-  /// Returns the path relative to the archive's top-level folder, or empty for that folder itself.
-  /// Throws if the archive has a second top-level entry.
+  /// Strips the archive's top-level folder: `demo-1.0/setup.py` becomes `setup.py`, and `demo-1.0`
+  /// gives empty. Throws if the archive has a second top-level entry.
   private Optional<String> stripTopFolder(String path) {
     int slash = path.indexOf('/');
     String firstSegment = slash < 0 ? path : path.substring(0, slash);

@@ -47,8 +47,8 @@ public record SourceTree(SortedMap<String, Entry> entries) {
 
   /// Replaces the first symlink in `path` with its target, or returns empty if there is none.
   ///
-  /// Resolving `..` lexically is correct here, because a symlink's parents are always real folders
-  /// and `..` occurs only at the start of a target.
+  /// A `..` simply drops the previous segment, which cannot be another symlink. This holds because
+  /// targets contain `..` only at the start, as in `../../a`.
   private Optional<String> resolveFirstSymlink(String path) {
     Deque<String> segments = new ArrayDeque<>();
     for (String name : path.split("/")) {
@@ -76,7 +76,8 @@ public record SourceTree(SortedMap<String, Entry> entries) {
     }
     SortedMap<String, Entry> subtreeEntries = new TreeMap<>();
     entries
-        .subMap(folder + "/", folder + "0") // '0' follows '/' in ASCII.
+        // This range holds all paths inside the folder, because '0' follows '/' in ASCII.
+        .subMap(folder + "/", folder + "0")
         .forEach((path, entry) -> subtreeEntries.put(path.substring(folder.length() + 1), entry));
     return new SourceTree(subtreeEntries);
   }

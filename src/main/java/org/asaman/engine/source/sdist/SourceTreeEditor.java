@@ -29,8 +29,8 @@ public final class SourceTreeEditor {
     put(path, new Entry.File(content));
   }
 
-  /// Adds a tree at `path`, which must be absent or an empty folder, such as that of a git
-  /// submodule.
+  /// Adds the files of `tree` under `path`. Throws if `path` exists, unless it is an empty folder,
+  /// such as a git submodule's placeholder.
   public void addTree(String path, SourceTree tree) {
     if (hasChildren(path)) {
       throw new IllegalArgumentException("'" + path + "' is there already");
@@ -54,7 +54,7 @@ public final class SourceTreeEditor {
   }
 
   private boolean hasChildren(String path) {
-    // '0' follows '/' in ASCII.
+    // This range holds all paths that start with `path + "/"`, because '0' follows '/' in ASCII.
     return !entries.subMap(path + "/", path + "0").isEmpty();
   }
 

@@ -148,9 +148,10 @@ final class UnifiedDiff {
     return text == null ? 1 : Integer.parseInt(text);
   }
 
-  /// Returns the path in a `---` or `+++` header, without its first component and timestamp.
-  /// Returns empty for a nonexistent file, marked by `/dev/null` or by the Unix epoch timestamp
-  /// that `diff -N` writes.
+  /// Returns the path in a diff header: `--- a/src/x.py` gives `src/x.py`.
+  ///
+  /// Returns empty if the header marks the file as absent, with `/dev/null` or with the 1970
+  /// timestamp that `diff -N` writes.
   private Optional<String> parsePath(String line) {
     String[] parts = line.substring(4).split("\t", 2);
     String name = new String(parts[0].strip().getBytes(ISO_8859_1), UTF_8);
@@ -189,8 +190,8 @@ final class UnifiedDiff {
     return String.join("", fileLines).getBytes(ISO_8859_1);
   }
 
-  /// Returns the index of the occurrence of `oldLines` that is closest to `expectedIndex` and not
-  /// before `minIndex`, or -1 if there is none.
+  /// Searches `fileLines` for `oldLines`, moving outward from `expectedIndex`. Ignores matches
+  /// before `minIndex`. Returns the index of the nearest match, or -1.
   private static int findNearestMatch(
       List<String> fileLines, List<String> oldLines, int expectedIndex, int minIndex) {
     int maxIndex = fileLines.size() - oldLines.size();

@@ -222,7 +222,7 @@ public record CondaPinResolver(
   /// settings.
   private void reportNewerDefaults(SourcePackage source) {
     ToolchainSpec spec = sharedToolchain.spec();
-    if (spec.rules() != HermeticBuildRules.FIRST && !source.isOwnProject()) {
+    if (spec.rules() != HermeticBuildRules.FIRST && !source.isLocalProject()) {
       spec.with(HermeticBuildRules.NEWEST).defaults().reasons(source.release()).stream()
           .filter(reason -> !spec.defaults().reasons(source.release()).contains(reason))
           .forEach(reason ->

@@ -17,7 +17,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitHostAllowlist;
-import org.asaman.engine.source.sdist.SourceTextReader;
+import org.asaman.engine.source.sdist.SourceTextFileReader;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -142,7 +142,7 @@ public record MesonWrapFetcher(
     Set<String> paths = new HashSet<>();
     Map<String, String> wrapTexts = new TreeMap<>();
     source.readTextFiles(
-        new SourceTextReader(
+        new SourceTextFileReader(
             path ->
                 path.startsWith(SUBPROJECTS_FOLDER)
                     && paths.add(path)

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SourceTextReader;
+import org.asaman.engine.source.sdist.SourceTextFileReader;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.formats.digest.Digest;
@@ -70,7 +70,7 @@ record NativeDependencyScanResult(
     NavigableSet<CondaRequirement> scriptRequirements =
         new TreeSet<>(Comparator.comparing(CondaRequirement::toString));
     source.readTextFiles(
-        new SourceTextReader(
+        new SourceTextFileReader(
             path ->
                 !IGNORED_FOLDER_PATTERN.matcher(path).find()
                     && paths.add(path)

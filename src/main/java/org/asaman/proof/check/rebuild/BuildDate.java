@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 
 /// When a wheel was built, which decides the versions of its build tools.
 record BuildDate(Instant moment, Basis basis) {
@@ -26,7 +26,7 @@ record BuildDate(Instant moment, Basis basis) {
   /// Without a stated time: after its source was published, and a day after the newest file in
   /// either archive.
   static BuildDate of(
-      Optional<Instant> stated, WheelFacts wheel, DistributionFile sdist, SdistListing listing) {
+      Optional<Instant> stated, WheelFacts wheel, DistributionFile sdist, SdistFileListing listing) {
     if (stated.isPresent()) {
       return new BuildDate(stated.get(), Basis.STATED);
     }
@@ -66,7 +66,7 @@ record BuildDate(Instant moment, Basis basis) {
 
   /// The date that `asaman build --release` gives all files of the source distribution. Its wheel
   /// keeps the default time, which ZIP rounds to an even second.
-  static Optional<Instant> ofRelease(long wheelTime, SdistListing listing) {
+  static Optional<Instant> ofRelease(long wheelTime, SdistFileListing listing) {
     return wheelTime / 2 == BuildSettings.DEFAULT_EPOCH / 2
             && listing.modificationTimes().distinct().count() == 1
         ? ReleaseDateFinder.newestPlausibleTime(listing.modificationTimes())

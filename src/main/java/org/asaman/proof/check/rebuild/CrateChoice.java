@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.proof.compare.BuildTraces;
 import org.asaman.proof.model.Fact;
@@ -39,7 +39,7 @@ record CrateChoice(CargoFilePaths cargo, Optional<Instant> upload) {
   }
 
   private static String name(String crate) {
-    return crate.replaceFirst(Crate.FOLDER_REGEX, "$1");
+    return crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1");
   }
 
   /// Makes a finding of each unproven module that names one of these crates.
@@ -63,7 +63,7 @@ record CrateChoice(CargoFilePaths cargo, Optional<Instant> upload) {
             .flatMap(traces -> traces.crateVersions().stream())
             .filter(others::contains)
             .limit(MOST_NAMED)
-            .map(crate -> crate.replaceFirst(Crate.FOLDER_REGEX, "$1 $2"))
+            .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
             .collect(Collectors.joining(", "));
     return named.isEmpty()
         ? module

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.requirements.Version;
 
 /// The backend that wrote a wheel, and its version, which may be empty.
@@ -25,7 +25,7 @@ record Generator(String name, String version) {
   }
 
   /// The requirements that bring the tools which wrote the wheel.
-  List<String> pins(BuildSystemTable system) {
+  List<String> pins(PyprojectBuildSystem system) {
     // A version with a local part or a day in it was never released as such.
     Optional<Version> released =
         Version.tryParse(version.replaceFirst("\\+.*|\\.post20\\d{6}$", ""));

@@ -4,12 +4,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Imitation.SourceFiles;
 
 /// What the permission bits in a wheel say about the publisher's umask and source files.
-record Permissions(WheelFacts wheel, SdistListing sdist) {
+record Permissions(WheelFacts wheel, SdistFileListing sdist) {
 
   /// The umask under which most modules were written.
   String umask() {
@@ -55,7 +55,7 @@ record Permissions(WheelFacts wheel, SdistListing sdist) {
   /// The permissions that unpacking may filter, by the SHA-256 of the file.
   private Map<String, Integer> writableByOthers() {
     Map<String, Integer> modes = new HashMap<>();
-    for (SdistListing.Member file : sdist.files().values()) {
+    for (SdistFileListing.Member file : sdist.files().values()) {
       file.mode()
           .filter(mode -> (mode & 022) != 0)
           .ifPresent(mode -> modes.put(file.sha256(), mode));

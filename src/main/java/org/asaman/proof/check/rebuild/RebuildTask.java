@@ -3,7 +3,7 @@ package org.asaman.proof.check.rebuild;
 import java.util.Optional;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -13,7 +13,7 @@ import org.asaman.proof.recipe.Compilation;
 record RebuildTask(
     HostedWheels.Files files,
     SourcePackage source,
-    SdistListing listing,
+    SdistFileListing listing,
     CrateChoice crates,
     Judge judge) {
 

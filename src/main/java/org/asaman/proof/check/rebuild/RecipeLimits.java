@@ -7,7 +7,7 @@ import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -20,7 +20,7 @@ import org.asaman.proof.recipe.Recipe;
 
 /// A recipe may be a stranger's. So it may only choose what the search for a recipe could have
 /// chosen for that source.
-record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel wheel) {
+record RecipeLimits(SourcePackage source, SdistFileListing listing, HostedWheel wheel) {
   void require(Original.ByRecipe stated, PublishedWheelRebuilder builds) throws InterruptedException {
     Recipe recipe = stated.recipe();
     PinnedBuildInputsFile file = new PinnedBuildInputsFile(stated.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);

@@ -9,9 +9,9 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -93,17 +93,17 @@ public record Reproducer(
             pythons
                 .any()
                 .fetchSdist(
-                    new SdistRequest.BuildTool(
+                    new SdistFetchRequest.BuildTool(
                         new Release(
                             project,
                             files.sdist().version(project).orElse(original.release().version())),
                         List.of(),
                         ProjectConfig.NONE,
                         Optional.of(files.sdist()))));
-    SdistListing listing =
+    SdistFileListing listing =
         siblings.listings.computeIfAbsent(
             source.sdist().digest(),
-            digest -> SdistListing.read(source.sdist().fileName(), digest, store));
+            digest -> SdistFileListing.read(source.sdist().fileName(), digest, store));
     SdistContent sdist = SdistContent.of(listing);
     List<SdistTree> opened = new ArrayList<>();
     Path folder = store.createTempFolder("hosted");

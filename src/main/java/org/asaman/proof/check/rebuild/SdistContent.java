@@ -6,14 +6,14 @@ import static java.util.stream.Collectors.toSet;
 
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 
 /// What the files of an sdist hold.
 ///
 /// @param paths of the files that hold the same, by its SHA-256
 record SdistContent(Map<String, Set<String>> paths) {
 
-  static SdistContent of(SdistListing listing) {
+  static SdistContent of(SdistFileListing listing) {
     return new SdistContent(
         listing.files().entrySet().stream()
             .collect(

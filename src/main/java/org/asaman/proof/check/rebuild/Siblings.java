@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.digest.Digest;
 
 /// The builds of one release so far, which its other wheels may match too.
 public final class Siblings {
   final List<Rebuild> built = new ArrayList<>();
-  final Map<Digest, SdistListing> listings = new HashMap<>();
+  final Map<Digest, SdistFileListing> listings = new HashMap<>();
 }

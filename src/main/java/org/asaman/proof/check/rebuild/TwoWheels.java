@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Finding;
@@ -35,7 +35,7 @@ public final class TwoWheels {
   }
 
   /// The versions of the backend that a wheel says it was written by.
-  public static List<String> hintedTools(Path wheel, BuildSystemTable system) {
+  public static List<String> hintedTools(Path wheel, PyprojectBuildSystem system) {
     return WheelFacts.of(wheel).generator().map(one -> one.pins(system)).orElse(List.of());
   }
 }

@@ -12,7 +12,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Recipe;
 import org.asaman.proof.recipe.ToolVersions;
@@ -21,7 +21,7 @@ import org.asaman.proof.recipe.ToolVersions;
 ///
 /// @param tools the versions of its build tools
 record BuildWay(ToolSelection.Resolved tools, PublishedWheelRebuilder builds, Optional<Recipe> recipe) {
-  private static final SdistListing PLAIN_FILES = new SdistListing(new TreeMap<>(), Set.of());
+  private static final SdistFileListing PLAIN_FILES = new SdistFileListing(new TreeMap<>(), Set.of());
 
   /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
   /// that are older than the Python here may not run on it.
@@ -50,7 +50,7 @@ record BuildWay(ToolSelection.Resolved tools, PublishedWheelRebuilder builds, Op
     return build(source, PLAIN_FILES);
   }
 
-  PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source, SdistListing listing)
+  PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source, SdistFileListing listing)
       throws InterruptedException {
     return recipe.isPresent()
         ? recipe.get().build(builds, source, listing, tools)

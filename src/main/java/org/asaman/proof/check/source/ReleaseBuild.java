@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.TwoWheels;
@@ -65,7 +65,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
         new BuildWay(recipe.versions(plain.tools().cutoff()), builds, attempt.recipe()));
   }
 
-  private static SdistListing listing(SourcePackage source, PublishedWheelRebuilder builds) {
-    return SdistListing.read(source.sdist().fileName(), source.sdist().digest(), builds.store());
+  private static SdistFileListing listing(SourcePackage source, PublishedWheelRebuilder builds) {
+    return SdistFileListing.read(source.sdist().fileName(), source.sdist().digest(), builds.store());
   }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -31,7 +31,7 @@ final class ReusableWheelTrackerTest {
             "demo-1.0.tar.gz", Digest.ofUtf8(content), Optional.empty(), Optional.empty()),
         Digest.ofUtf8("tree of " + content),
         Optional.empty(),
-        new BuildSystemTable(List.of(), "own", List.of(), /* canonical= */ false),
+        new PyprojectBuildSystem(List.of(), "own", List.of(), /* canonical= */ false),
         new CargoFilePaths(List.of(), List.of(), List.of()),
         PackageBuildConfig.NONE,
         Optional.empty(),

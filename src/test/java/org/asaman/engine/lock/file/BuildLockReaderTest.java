@@ -22,7 +22,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildDepsMode;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -73,7 +73,7 @@ final class BuildLockReaderTest {
         List.of(buildRequirements).stream().map(Release::parse).toList(),
         List.of("environment A=\"quoted\"\nand more"),
         new LockedCrates(
-            List.of(new Crate("itoa", "1.0.1", "ab".repeat(32))),
+            List.of(new RegistryCrate("itoa", "1.0.1", "ab".repeat(32))),
             new TreeMap<>(Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))),
         PackagePins.NONE,
         InstallerBuildSettings.NONE);

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
@@ -79,7 +79,7 @@ final class LockFieldsTest {
         "packages.toolchain",
         componentNames(CondaPackage.class),
         "packages.crates",
-        componentNames(Crate.class),
+        componentNames(RegistryCrate.class),
         "packages.wraps",
         componentNames(MesonWrapArchive.class),
         "packages.installer-settings",

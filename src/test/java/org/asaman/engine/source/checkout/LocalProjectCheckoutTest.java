@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
@@ -246,9 +246,9 @@ final class LocalProjectCheckoutTest {
     Files.writeString(project.resolve("PKG-INFO"), "old");
     Files.createSymbolicLink(project.resolve("link.py"), Path.of("module.py"));
     var emptyMember =
-        new SdistListing.Member(Digest.ofUtf8("").hash(), Optional.empty(), Optional.empty());
+        new SdistFileListing.Member(Digest.ofUtf8("").hash(), Optional.empty(), Optional.empty());
     var sdist =
-        new SdistListing(
+        new SdistFileListing(
             new TreeMap<>(
                 Map.of("module.py", emptyMember, "new.py", emptyMember, "PKG-INFO", emptyMember)),
             Set.of("link.py"));

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs the real Cargo to check that a malicious package cannot make it contact other servers, and
-/// that proxy passwords do not leak.
+/// Checks that a malicious package cannot make Cargo contact arbitrary servers, and that proxy
+/// passwords do not leak. The tests run the installed `cargo`.
 class CrateVendorerTest {
   private static final String MANIFEST_TEMPLATE =
       """
@@ -85,7 +85,7 @@ class CrateVendorerTest {
         "[workspace.dependencies]\nevil = { git = 'http://AT/evil' }\n"
             + "[dependencies]\nevil.workspace = true",
       })
-  void neverContactsUrlsFromManifest(String manifestTables) {
+  void neverContactsUrlsListedInCargoToml(String manifestTables) {
     Optional<AsamanException> _ =
         vendorAndCatch(
             Map.of(),
@@ -136,12 +136,12 @@ class CrateVendorerTest {
     assertThat(untrustedServer.requests()).isEmpty();
   }
 
-  /// The first manifest makes Cargo unpack a malicious crate. The second has a path dependency into
-  /// that crate, either directly or through a symlink that fools the path depth check. The crate's
-  /// folder is read-only to resist cleanup.
+  /// Simulates an attack that makes Cargo read an unchecked `Cargo.toml`. Project `a` downloads a
+  /// malicious crate, which has a read-only folder to survive cleanup. Project `b` then uses that
+  /// folder as a path dependency, directly or through a symlink.
   @ParameterizedTest
   @ValueSource(strings = {"locked = { path = 'CRATE' }", "inner = { path = '../link' }"})
-  void rejectsPathDependencyIntoDownloadedCrate(String dependency) throws Exception {
+  void rejectsPathDependencyPointingIntoCargoCache(String dependency) throws Exception {
     Path cargoHome = serveFromRegistry(createMaliciousCrate());
     Path lockProject = Files.createDirectories(folder.resolve("plain/src")).getParent();
     String manifest = MANIFEST_TEMPLATE.formatted("a") + "[dependencies]\ntrap = '1'";
@@ -215,7 +215,7 @@ class CrateVendorerTest {
   }
 
   @Test
-  void rejectsOversizedManifestsAndLocks() {
+  void rejectsOversizedCargoTomlOrCargoLock() {
     String text = MANIFEST_TEMPLATE.formatted("tool") + "#".repeat(600_000);
     Map<String, String> manyManifests = new HashMap<>();
     for (int i = 0; i < 30; i++) {
@@ -233,7 +233,7 @@ class CrateVendorerTest {
   }
 
   @Test
-  void reportsGitDependencyWithoutCargoLock() {
+  void rejectsGitDependencyWithoutCargoLock() {
     assertThat(
             vendorAndCatch(
                 Map.of(),
@@ -247,7 +247,7 @@ class CrateVendorerTest {
   }
 
   @Test
-  void ignoresUnsafeManifestsThatCargoNeverReads() {
+  void ignoresBadCargoTomlOutsideWorkspace() {
     assertThat(
             vendorAndCatch(
                 Map.of(),
@@ -298,7 +298,7 @@ class CrateVendorerTest {
   }
 
   @Test
-  void generatesLockWithPreferredVersionsIfCompatible() throws Exception {
+  void usesPreferredCrateVersionIfCargoTomlAllowsIt() throws Exception {
     Map<String, String> files =
         Map.of(
             "Cargo.toml",
@@ -307,10 +307,10 @@ class CrateVendorerTest {
             "");
 
     assertThat(vendor(Map.of(), files, preferring("cfg-if-1.0.0", "itoa-1.0.9")).crates())
-        .map(Crate::fileName)
+        .map(RegistryCrate::fileName)
         .containsExactly("itoa-1.0.9.crate");
     assertThat(vendor(Map.of(), files, preferring("itoa-0.4.8")).crates())
-        .map(Crate::fileName)
+        .map(RegistryCrate::fileName)
         .containsExactly("itoa-1.0.11.crate");
     assertThat(vendor(Map.of(), files, preferring("itoa-1.99999.0")).crates()).hasSize(1);
   }
@@ -320,8 +320,8 @@ class CrateVendorerTest {
         List.of(versions), Optional.of(Instant.parse("2024-06-01T00:00:00Z")));
   }
 
-  /// Vendors the crates for `files` and returns the error, if any. `AT` in a file is replaced with
-  /// the host and port of `untrustedServer`.
+  /// Vendors the crates of a package that consists of `files`, and returns the error, if any. In
+  /// the file contents, the placeholder `AT` stands for the host and port of `untrustedServer`.
   private Optional<AsamanException> vendorAndCatch(
       Map<String, String> extraEnvironment, Map<String, String> files) {
     return Optional.ofNullable(
@@ -416,8 +416,8 @@ class CrateVendorerTest {
     }
   }
 
-  /// A fake proxy that never responds. For each request, it records the credentials and any process
-  /// command line that contains the test password.
+  /// A fake proxy that records the credentials of each request and never responds. During a
+  /// request, it also searches the command lines of all processes for the leaked test password.
   private static final class RecordingProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Queue<String> authorizationHeaders = new ConcurrentLinkedQueue<>();

@@ -64,7 +64,7 @@ class SourceFetcherTest {
   }
 
   @Test
-  void queriesIndexOnlyOnceForPinnedHash() {
+  void secondFetchOfHashPinnedSdistUsesCache() {
     assertThat(fetchUploadTime(honestIndex)).contains(REAL_UPLOAD_TIME);
     int requestCount = honestIndex.requests().size();
 
@@ -85,7 +85,7 @@ class SourceFetcherTest {
             Version.parse("3.12"));
     return sourceFetcher.findUploadTime(
         sourceFetcher.fetch(
-            new SdistRequest.BuildTool(
+            new SdistFetchRequest.BuildTool(
                 new Release(ProjectName.of("foo"), Version.parse("1.0")),
                 List.of(new Hash("sha256", FakeIndex.sha256(sdist))),
                 ProjectConfig.NONE,

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class CargoFilePathsTest {
   @Test
-  void findsOnlyOutermostManifests() {
+  void skipsCargoTomlNestedInAnotherCrate() {
     CargoFilePaths files =
         findCargoFiles(
             "bindings/python/Cargo.toml",
@@ -28,7 +28,7 @@ class CargoFilePathsTest {
   }
 
   @Test
-  void isEmptyWithoutCargoToml() {
+  void findsNoFilesWithoutCargoToml() {
     assertThat(
             findCargoFiles("setup.py", "Cargo.lock", ".cargo/config.toml", "NotCargo.toml")
                 .isEmpty())

@@ -43,7 +43,7 @@ class SdistReaderTest {
   }
 
   @Test
-  void stripsTopLevelFolderAndCachesFiles() throws Exception {
+  void stripsTopLevelFolderFromPaths() throws Exception {
     SourceTree tree =
         createAndReadTar(
             """
@@ -68,7 +68,7 @@ class SdistReaderTest {
 
   @ParameterizedTest
   @EnumSource
-  void readsSameTreeWithEveryOsPathStyle(PathStyle style) throws IOException {
+  void readsSdistOnUnixAndWindowsFileSystems(PathStyle style) throws IOException {
     Path styledFolder = style.newFolder();
     Path sdist = new SdistBuilder("demo", "1.0").file("sub/folder/file", "x").write(styledFolder);
     try (CacheStore styledStore = CacheStore.open(styledFolder.resolve("store"))) {
@@ -76,20 +76,20 @@ class SdistReaderTest {
           SdistReader.read("demo-1.0.tar.gz", "demo", styledStore.putFile(sdist), styledStore);
 
       assertThat(tree.entries().keySet()).contains("backend/own.py", "sub/folder/file");
-      assertThat(BuildSystemTable.read(tree, styledStore, "demo").backend()).isEqualTo("own");
+      assertThat(PyprojectBuildSystem.read(tree, styledStore, "demo").backend()).isEqualTo("own");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"%s/planted.tar.gz", "../../../planted.tar.gz", "no/such/folder.tar.gz"})
-  void ignoresPathTraversalInArchiveFileName(String name) throws IOException {
+  void archiveFileNameCannotCausePathTraversal(String name) throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(folder);
     String path = name.formatted(folder);
 
     SourceTree tree = SdistReader.read(path, "demo", store.putFile(sdist), store);
 
     assertThat(tree.entries().keySet()).contains("backend/own.py");
-    assertThat(SdistListing.read(path, store.putFile(sdist), store).files())
+    assertThat(SdistFileListing.read(path, store.putFile(sdist), store).files())
         .containsKey("backend/own.py");
     assertThat(folder.resolve("planted.tar.gz")).doesNotExist();
   }

@@ -68,7 +68,7 @@ final class SourceTreeEditorTest {
   }
 
   @Test
-  void modifiesCreatesAndDeletesFiles() {
+  void patchCanModifyCreateAndDeleteFiles() {
     assertThat(
             applyPatch(
                 Map.of("a/x.py", "one\ntwo\nthree\n", "gone", "bye\n"),
@@ -97,7 +97,7 @@ final class SourceTreeEditorTest {
   }
 
   @Test
-  void acceptsPatchWithUtf8PathAndEmailSignature() {
+  void appliesGitFormatPatchWithNonAsciiFileName() {
     SourceTreeEditor editor =
         new SourceTreeEditor(createTree(Map.of("na\u00efve.py", "1\n")), store);
 
@@ -109,7 +109,7 @@ final class SourceTreeEditorTest {
   }
 
   @Test
-  void appliesHunkAtOffset() {
+  void appliesPatchWhenLineNumbersHaveShifted() {
     String padding = "x\n".repeat(50);
 
     assertThat(
@@ -153,7 +153,7 @@ final class SourceTreeEditorTest {
   }
 
   @Test
-  void rejectsAddingOverExistingPaths() {
+  void refusesToOverwriteExistingFileOrFolder() {
     SourceTreeEditor editor = new SourceTreeEditor(createTree(Map.of("a/b", "1")), store);
 
     assertThat(errorMessageOf(() -> editor.addFile("a/b", store.put(new byte[0]))))
@@ -171,7 +171,7 @@ final class SourceTreeEditorTest {
   /// Applying the output of `diff -u OLD NEW` to the old file must reproduce the new file.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void appliesSystemDiffOutputForRandomFiles(long seed) throws Exception {
+  void appliesPatchesGeneratedByDiffCommand(long seed) throws Exception {
     Random random = new Random(seed);
     for (int round = 0; round < 12; round++) {
       String oldText = randomText(random);

@@ -12,7 +12,7 @@ class SourceTreeTest {
   private static final Digest CONTENT = Digest.ofUtf8("content");
 
   @Test
-  void findsOnlyRegularFiles() {
+  void fileLookupIgnoresFolders() {
     SourceTree tree = tree(Map.of("a", file(), "d/b", file(), "e", new Entry.Folder()));
 
     assertThat(tree.findFile("a")).contains(CONTENT);
@@ -24,7 +24,7 @@ class SourceTreeTest {
   }
 
   @Test
-  void followsSymlinks() {
+  void fileLookupFollowsSymlinks() {
     SourceTree tree =
         tree(
             Map.of(
@@ -41,7 +41,7 @@ class SourceTreeTest {
   }
 
   @Test
-  void returnsEmptyForSymlinkCycles() {
+  void treatsSymlinkCycleAsMissingFile() {
     SourceTree tree =
         tree(
             Map.of(

@@ -29,7 +29,7 @@ import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
@@ -178,7 +178,7 @@ final class CondaPinResolverTest {
       SourcePackage source =
           new SourceFetcher(store, index, _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"))
               .fetch(
-                  new SdistRequest.LocalFile(
+                  new SdistFetchRequest.LocalFile(
                       sdist, UnixFileOwnership.readConfigBeside(folder.resolve("r.txt"))));
       PinnedToolchain sharedToolchain =
           toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));

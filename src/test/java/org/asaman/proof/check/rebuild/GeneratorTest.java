@@ -3,7 +3,7 @@ package org.asaman.proof.check.rebuild;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.asaman.engine.source.sdist.BuildSystemTable;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,7 +28,7 @@ class GeneratorTest {
     List<String> expected = pins.isEmpty() ? List.of() : List.of(pins.split(" "));
     assertThat(
             new Generator(name, version)
-                .pins(new BuildSystemTable(List.of(), backend, List.of(), /* canonical= */ false)))
+                .pins(new PyprojectBuildSystem(List.of(), backend, List.of(), /* canonical= */ false)))
         .isEqualTo(expected);
   }
 }

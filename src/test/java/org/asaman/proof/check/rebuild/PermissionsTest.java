@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.asaman.engine.source.sdist.SdistListing;
+import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Imitation.SourceFiles;
 import org.junit.jupiter.api.Test;
@@ -31,13 +31,13 @@ final class PermissionsTest {
 
   private static Permissions of(int packed, int module, int licence) {
     TreeMap<String, String> hashes = new TreeMap<>(Map.of("a.py", "1", "LICENSE", "2"));
-    TreeMap<String, SdistListing.Member> source = new TreeMap<>();
+    TreeMap<String, SdistFileListing.Member> source = new TreeMap<>();
     hashes.forEach((path, hash) ->
-        source.put(path, new SdistListing.Member(hash, Optional.of(packed), Optional.empty())));
+        source.put(path, new SdistFileListing.Member(hash, Optional.of(packed), Optional.empty())));
     TreeMap<String, Integer> modes = new TreeMap<>(Map.of("a.py", module, "LICENSE", licence));
     return new Permissions(
         new WheelFacts(
             Optional.empty(), Optional.empty(), new TreeSet<>(), modes, 3, hashes, Set.of()),
-        new SdistListing(source, Set.of()));
+        new SdistFileListing(source, Set.of()));
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -171,7 +171,7 @@ final class PublisherCompilerTest {
                 .collect(Collectors.joining("", "const char paths[] = ", ";")));
 
     assertThat(publisher.crates())
-        .map(crate -> crate.replaceFirst(Crate.FOLDER_REGEX, "$1 $2"))
+        .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
         .containsExactly("a 1.0.0-rc.1", "toml 0.9.5", "utf-8 0.7.6");
   }
 

@@ -10,14 +10,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Creates the sanitized copy of a source tree that Cargo sees while it has network access. The
-/// rewritten manifests and lock files refer only to folders in that tree and to Cargo's default
-/// registry.
+/// Creates a copy of an untrusted source tree that is safe for `cargo fetch`.
 ///
-/// Many manifest keys can make Cargo contact an arbitrary URL, including one on localhost, so only
-/// allowlisted keys are copied. Rust files are replaced with empty files, because Cargo only needs
-/// them to exist.
-record SanitizedCargoWorkspace(CacheStore store) {
+/// Many `Cargo.toml` keys can make Cargo contact any URL, even on localhost, so only allowlisted
+/// keys are copied. The copy refers only to its own folders and to the default registry. Rust files
+/// are emptied, because Cargo only needs them to exist.
+record CargoWorkspaceSanitizer(CacheStore store) {
   private static final Set<String> ALLOWED_TABLES =
       splitKeys(
           "package project workspace features lib bin target patch replace dependencies"
@@ -37,8 +35,8 @@ record SanitizedCargoWorkspace(CacheStore store) {
 
   private static final String DEFAULT_REGISTRY = "crates-io";
 
-  /// The SHA-256 of the default registry's `source` value in a `Cargo.lock`. That value is the same
-  /// even when a mirror is configured.
+  /// Identifies Cargo's default registry: this is the SHA-256 of its `source` URL in a
+  /// `Cargo.lock`. Cargo writes the same URL even when it uses a mirror.
   private static final String DEFAULT_SOURCE_SHA256 =
       "c19b7c6f923b580ac259164a89f2577984ad5ab09ee9d583b888f934adbbe8d0";
 
@@ -48,7 +46,7 @@ record SanitizedCargoWorkspace(CacheStore store) {
     return Set.of(text.split(" "));
   }
 
-  Digest create(String displayName, Digest sourceTree) {
+  Digest sanitize(String displayName, Digest sourceTree) {
     CargoFileReader fileReader = new CargoFileReader(store, displayName);
     return new MerkleTreeStore(store)
         .transformFiles(sourceTree, (path, content) -> sanitizeFile(path, content, fileReader));
@@ -65,12 +63,11 @@ record SanitizedCargoWorkspace(CacheStore store) {
     return text.map(store::putText);
   }
 
-  /// Returns the sanitized manifest or lock file, or an error message in its place if the file is
-  /// rejected.
+  /// Returns the sanitized text of a `Cargo.toml` or `Cargo.lock`. For an unsafe or invalid file,
+  /// returns an error message as the new file content.
   ///
-  /// Throwing would be wrong, because most packages contain manifests that Cargo never reads, such
-  /// as test fixtures. If Cargo does read the file, it fails with a parse error that quotes the
-  /// message.
+  /// This method does not throw, because Cargo never reads many of these files, such as test
+  /// fixtures. If Cargo does read one, its parse error shows the message.
   private static String sanitizeToml(String path, String fileName, String text) {
     int depth = path.split("/", -1).length - 1;
     try {
@@ -83,9 +80,10 @@ record SanitizedCargoWorkspace(CacheStore store) {
     }
   }
 
-  /// Replaces each git source in a `Cargo.lock` with a marker comment that `fetch.py` looks for.
-  /// Returns an error message instead if the rest could contain any URL other than the default
-  /// registry's, even an escaped one.
+  /// Removes the git URLs from a `Cargo.lock`, and leaves `# from git` markers for `fetch.py`.
+  ///
+  /// Only the default registry's URL may remain. If there is another URL, or an escape sequence
+  /// that could hide one, returns an error message instead.
   private static String sanitizeLock(String text) {
     String strippedText =
         text.replaceAll("(?m)^#.*", "")
@@ -122,7 +120,8 @@ record SanitizedCargoWorkspace(CacheStore store) {
     }
     int dependencyKeyIndex =
         switch (topLevelKey) {
-          case "target" -> 4; // The key follows target.PLATFORM.dependencies.NAME.
+          // For example, "version" has index 4 in target.PLATFORM.dependencies.NAME.version.
+          case "target" -> 4;
           case "patch", "workspace" -> 3;
           default -> 2;
         };
@@ -159,9 +158,10 @@ record SanitizedCargoWorkspace(CacheStore store) {
     return folder.startsWith("/");
   }
 
-  /// Returns true for a dependency from git or a non-default registry. All keys of such a
-  /// dependency are dropped, so that Cargo rejects it instead of downloading a crate of the same
-  /// name from the default registry.
+  /// Returns true for a dependency from git or a custom registry.
+  ///
+  /// The caller drops all keys of such a dependency, so that Cargo rejects it. If only the URL were
+  /// dropped, Cargo would download an unrelated crate of the same name.
   private static boolean usesGitOrOtherRegistry(TomlTableReader dependency) {
     return dependency.has("git")
         || dependency.has("registry-index")

@@ -12,29 +12,31 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.SandboxTarWriter;
 import org.asaman.formats.digest.Digest;
 
-/// An sdist's validated members, repacked as one tar archive so that the cache needs one blob
-/// instead of one per file.
+/// An sdist that was validated and repacked as a plain tar archive. The cache then needs one entry
+/// for the whole source, instead of one per file.
 ///
-/// @param files the full listing; only the [#METADATA_FILES] are also cached individually
-public record SourceTarball(SourceTree files, Digest tar) {
-  /// The top-level files that asaman parses itself, and therefore also caches individually.
+/// @param files the paths and digests of all files. Only metadata files such as PKG-INFO can be
+///   read from the cache by their digest.
+public record RepackedSdistTarball(SourceTree files, Digest tar) {
+  /// The files that are also cached outside the tar archive, because asaman needs to parse them.
   public static final Set<String> METADATA_FILES =
       Set.of("PKG-INFO", "pyproject.toml", "setup.py", "pyproject.build.toml");
 
-  /// The sandbox extracts the tarball into memory, so larger sources are stored as individual files
-  /// on disk.
+  /// Larger sdists are not repacked, because the sandbox would have to extract them into memory.
   private static final int MAX_TOTAL_BYTES = 256 << 20;
 
   private static final int MAX_FILE_BYTES = 8 << 20;
 
-  /// Aborts repacking when the sdist turns out to need individually cached files.
+  /// Aborts repacking when the sdist turns out to be unsuitable, for example too large.
   private static final class CannotRepackException extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 
-  /// Repacks a cached sdist. Returns empty if its files must be cached individually, because it is
-  /// too large or contains hard links, a `Cargo.toml` or a symlinked metadata file.
-  public static Optional<SourceTarball> repack(String fileName, Digest sdist, CacheStore store) {
+  /// Repacks a cached sdist as a plain tar archive.
+  ///
+  /// Returns empty if the sdist is too large, or contains a hard link, a `Cargo.toml` or a
+  /// symlinked metadata file. The caller must then cache each file separately.
+  public static Optional<RepackedSdistTarball> repack(String fileName, Digest sdist, CacheStore store) {
     List<SourceTree> treeHolder = new ArrayList<>();
     try {
       Digest tar =
@@ -44,7 +46,7 @@ public record SourceTarball(SourceTree files, Digest tar) {
             treeHolder.add(SdistReader.read(fileName, fileName, sdist, store, packer));
             packer.finish(treeHolder.getFirst());
           });
-      return Optional.of(new SourceTarball(treeHolder.getFirst(), tar));
+      return Optional.of(new RepackedSdistTarball(treeHolder.getFirst(), tar));
     } catch (CannotRepackException _) {
       return Optional.empty();
     }

@@ -17,7 +17,7 @@ import org.asaman.formats.digest.Digest;
 
 /// Lists the files and symlinks in an sdist archive. Paths are relative to the archive's top-level
 /// folder.
-public record SdistListing(SortedMap<String, Member> files, Set<String> symlinks) {
+public record SdistFileListing(SortedMap<String, Member> files, Set<String> symlinks) {
   /// The content hash and tar header fields of one file.
   ///
   /// @param mode the permission bits; empty for a zip archive
@@ -25,11 +25,11 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> symlinks
   ///   value
   public record Member(String sha256, Optional<Integer> mode, Optional<Long> time) {}
 
-  /// Lists the cached archive with the digest `content`.
-  public static SdistListing read(String fileName, Digest content, CacheStore store) {
+  /// Lists the files in an sdist. `content` is the sdist's digest in the cache.
+  public static SdistFileListing read(String fileName, Digest content, CacheStore store) {
     MemberCollector members = new MemberCollector();
     SdistReader.visitMembers(members, fileName, fileName, content, store);
-    return new SdistListing(members.files, members.symlinks);
+    return new SdistFileListing(members.files, members.symlinks);
   }
 
   /// Returns the files' modification times, in seconds since the Unix epoch.

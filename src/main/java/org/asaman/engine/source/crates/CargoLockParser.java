@@ -7,12 +7,12 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Parses the registry and git dependencies in a `Cargo.lock`. Local crates, which have no `source`
 /// key, are skipped.
-final class CargoLock {
+final class CargoLockParser {
   private static final String HINT = "tell the maintainers of the package";
 
-  private CargoLock() {}
+  private CargoLockParser() {}
 
-  static List<Crate> parseRegistryCrates(String displayName, String text) {
+  static List<RegistryCrate> parseRegistryCrates(String displayName, String text) {
     TomlTableReader root = TomlTableReader.parse(displayName, text, HINT);
     Optional<TomlTableReader> metadata = root.optionalTable("metadata");
     return root.tables("package").stream()
@@ -38,7 +38,7 @@ final class CargoLock {
             .toList();
   }
 
-  private static Crate parseCrate(
+  private static RegistryCrate parseCrate(
       TomlTableReader entry, String source, Optional<TomlTableReader> metadata) {
     String name = entry.string("name");
     String version = entry.string("version");
@@ -53,6 +53,6 @@ final class CargoLock {
                 entry.error(
                     "name", "the crate " + name + " " + version + " has no checksum", HINT));
     return ExceptionTranslator.parse(
-        () -> new Crate(name, version, checksum), reason -> entry.error("name", reason, HINT));
+        () -> new RegistryCrate(name, version, checksum), reason -> entry.error("name", reason, HINT));
   }
 }

@@ -24,14 +24,16 @@ import org.asaman.formats.requirements.PortablePath;
 /// any other source archive.
 ///
 /// @param epochSecond the modification time of every archive member
-public record CommitArchive(long epochSecond, Predicate<Path> excludedFolders) {
+public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolders) {
 
   /// Checks out a commit into an empty folder.
   public interface CheckoutWriter<T> {
     T checkOut(Path folder) throws IOException;
   }
 
-  /// The digest of a commit's cached archive, and the value that the [CheckoutWriter] returned.
+  /// A git commit that was packed into a `.tar.gz` in the cache.
+  ///
+  /// @param result the return value of the callback that checked out the commit
   public record PackedCommit<T>(Digest archive, T result) {}
 
   /// Selects whether the archive contains the top-level `.git` directory.
@@ -46,8 +48,8 @@ public record CommitArchive(long epochSecond, Predicate<Path> excludedFolders) {
     try (ScratchFolder scratch = store.createScratchFolder("commit")) {
       Path tree = Files.createDirectory(scratch.resolve("tree"));
       T result = writer.checkOut(tree);
-      CommitArchive packer =
-          new CommitArchive(
+      GitCommitArchiver packer =
+          new GitCommitArchiver(
               epochSecond,
               folder ->
                   gitDirectory == GitDirectory.EXCLUDE && folder.equals(tree.resolve(".git")));

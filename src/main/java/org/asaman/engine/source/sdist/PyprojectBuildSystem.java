@@ -14,17 +14,18 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The `[build-system]` table of a pyproject.toml, or its default values (PEP 517, PEP 518). The
-/// component names are stored as JSON.
+/// The `[build-system]` table of a pyproject.toml, or its default values (PEP 517, PEP 518).
+///
+/// Do not rename these fields: they are the JSON keys in the cache.
 ///
 /// @param requires the build requirements as written, already checked for valid syntax
-/// @param canonical true if the project uses `asaman.backend`, which gives a canonical wheel with
-///   any build frontend
-public record BuildSystemTable(
+/// @param canonical true if the project declares `asaman.backend`, a wrapper backend that
+///   normalizes wheels for reproducibility
+public record PyprojectBuildSystem(
     List<String> requires, String backend, List<String> backendPath, boolean canonical) {
   /// The setuptools fallback for a project without a `[build-system]` table.
-  static final BuildSystemTable LEGACY =
-      new BuildSystemTable(
+  static final PyprojectBuildSystem LEGACY =
+      new PyprojectBuildSystem(
           List.of("setuptools >= 40.8.0"),
           "setuptools.build_meta:__legacy__",
           List.of(),
@@ -32,25 +33,26 @@ public record BuildSystemTable(
 
   private static final String PYPROJECT = "pyproject.toml";
 
-  /// The wrapper backend that a project declares to get a canonical wheel from any build frontend.
+  /// asaman's PEP 517 backend. It wraps another backend and normalizes the wheel for
+  /// reproducibility, even if pip or uv runs the build.
   public static final String ASAMAN_BACKEND = "asaman.backend";
 
   private static final ProjectName ASAMAN_PROJECT = ProjectName.of("asaman");
   private static final long MAX_FILE_BYTES = 1L << 20;
   private static final String ALLOWED_KEYS = "requires build-backend backend-path";
 
-  /// Copies the lists. This also rejects nulls from a cache entry that another asaman version wrote
-  /// without these fields.
-  public BuildSystemTable {
+  /// Copies the lists, and throws if one is null. A list can be null in cached JSON from another
+  /// asaman version.
+  public PyprojectBuildSystem {
     requires = List.copyOf(requires);
     backendPath = List.copyOf(backendPath);
   }
 
-  /// Reads the build system of an sdist. Returns [#LEGACY] if pyproject.toml lacks the table, or if
-  /// there is only a setup.py or setup.cfg.
+  /// Reads the `[build-system]` table of an sdist. Falls back to setuptools if the table is
+  /// missing, or if there is only a setup.py or setup.cfg.
   ///
   /// @param archiveName the sdist's file name, for error messages
-  public static BuildSystemTable read(SourceTree tree, CacheStore store, String archiveName) {
+  public static PyprojectBuildSystem read(SourceTree tree, CacheStore store, String archiveName) {
     Optional<Digest> file = tree.findFile(PYPROJECT);
     if (file.isPresent()) {
       return read(file.get(), store, archiveName);
@@ -62,9 +64,11 @@ public record BuildSystemTable(
     return LEGACY;
   }
 
-  /// Reads the build system of a project in a local checkout. Errors refer to the pyproject.toml in
-  /// `folder` on disk.
-  public static BuildSystemTable readFromCheckout(
+  /// Reads the `[build-system]` table of a project in a local checkout.
+  ///
+  /// @param directory the project's subdirectory in `files`
+  /// @param folder the project's path on disk, for error messages
+  public static PyprojectBuildSystem readFromCheckout(
       SourceTree files, String directory, CacheStore store, Path folder) {
     try {
       return files
@@ -80,7 +84,7 @@ public record BuildSystemTable(
     }
   }
 
-  private static BuildSystemTable read(Digest file, CacheStore store, String archiveName) {
+  private static PyprojectBuildSystem read(Digest file, CacheStore store, String archiveName) {
     if (file.size() > MAX_FILE_BYTES) {
       throw AsamanException.badArchive(
           archiveName, PYPROJECT, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
@@ -99,7 +103,7 @@ public record BuildSystemTable(
     }
   }
 
-  private static BuildSystemTable parse(TomlTableReader toml) {
+  private static PyprojectBuildSystem parse(TomlTableReader toml) {
     if (!toml.has("build-system")) {
       return LEGACY;
     }
@@ -115,18 +119,20 @@ public record BuildSystemTable(
       if (!backendPath.isEmpty()) {
         throw table.error("backend-path", "backend-path needs a build-backend", "");
       }
-      return new BuildSystemTable(requires, LEGACY.backend(), List.of(), /* canonical= */ false);
+      return new PyprojectBuildSystem(requires, LEGACY.backend(), List.of(), /* canonical= */ false);
     }
     String backend = parseBackend(table, "build-backend");
     return backend.equals(ASAMAN_BACKEND) && backendPath.isEmpty()
         ? parseWrappedBackend(requires, toml)
-        : new BuildSystemTable(requires, backend, backendPath, /* canonical= */ false);
+        : new PyprojectBuildSystem(requires, backend, backendPath, /* canonical= */ false);
   }
 
-  /// Returns the backend that `asaman.backend` wraps. asaman already canonicalizes every wheel that
-  /// it builds, so bypassing the wrapper gives the same bytes and avoids installing asaman into the
-  /// build environment.
-  private static BuildSystemTable parseWrappedBackend(List<String> requires, TomlTableReader toml) {
+  /// For a project that declares the wrapper `asaman.backend`, returns the underlying backend from
+  /// `[tool.asaman]`.
+  ///
+  /// The wrapper only normalizes the wheel, which asaman does anyway. Skipping it avoids installing
+  /// asaman into the build environment.
+  private static PyprojectBuildSystem parseWrappedBackend(List<String> requires, TomlTableReader toml) {
     TomlTableReader settings =
         toml.optionalTable("tool")
             .flatMap(tool -> tool.optionalTable("asaman"))
@@ -140,7 +146,7 @@ public record BuildSystemTable(
     if (backend.equals(ASAMAN_BACKEND)) {
       throw settings.error("backend", "backend is not the name of another backend", "");
     }
-    return new BuildSystemTable(
+    return new PyprojectBuildSystem(
         requires.stream()
             .filter(requirement -> !Requirement.parse(requirement).name().equals(ASAMAN_PROJECT))
             .toList(),

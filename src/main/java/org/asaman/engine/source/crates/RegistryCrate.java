@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /// A Rust crate from a registry, pinned by a `Cargo.lock`.
 ///
 /// @param sha256 the checksum of the `.crate` file, in lower-case hex
-public record Crate(String name, String version, String sha256) implements Comparable<Crate> {
+public record RegistryCrate(String name, String version, String sha256) implements Comparable<RegistryCrate> {
   /// Matches a crate's folder name, such as `itoa-1.0.11`. Group 1 is the name, and group 2 is the
   /// version without build metadata.
   public static final String FOLDER_REGEX =
@@ -17,7 +17,7 @@ public record Crate(String name, String version, String sha256) implements Compa
   private static final Pattern SHA256_PATTERN = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern PIN_PATTERN = Pattern.compile("(\\S+) (\\S+) sha256:(\\S+)");
 
-  public Crate {
+  public RegistryCrate {
     requireMatch(NAME_PATTERN, name, "the name of a crate");
     requireMatch(VERSION_PATTERN, version, "the version of a crate");
     requireMatch(SHA256_PATTERN, sha256, "a SHA-256");
@@ -30,12 +30,12 @@ public record Crate(String name, String version, String sha256) implements Compa
   }
 
   /// Parses `NAME VERSION sha256:HASH`, the format of [#toString].
-  public static Crate parse(String text) {
+  public static RegistryCrate parse(String text) {
     Matcher matcher = PIN_PATTERN.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException("'" + text + "' is not NAME VERSION sha256:HASH");
     }
-    return new Crate(matcher.group(1), matcher.group(2), matcher.group(3));
+    return new RegistryCrate(matcher.group(1), matcher.group(2), matcher.group(3));
   }
 
   /// Returns the name of the crate's folder, both in the vendor directory and inside the `.crate`
@@ -49,7 +49,7 @@ public record Crate(String name, String version, String sha256) implements Compa
   }
 
   @Override
-  public int compareTo(Crate other) {
+  public int compareTo(RegistryCrate other) {
     return toString().compareTo(other.toString());
   }
 

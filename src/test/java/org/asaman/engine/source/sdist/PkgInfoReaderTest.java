@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class PkgInfoTest {
+class PkgInfoReaderTest {
   @TempDir Path folder;
 
   private CacheStore store;
@@ -61,11 +61,11 @@ class PkgInfoTest {
   }
 
   @Test
-  void toleratesInvalidUtf8InOtherFields() {
+  void toleratesInvalidUtf8InAuthorField() {
     byte[] latin1Bytes =
         "Author: M\u00fcller\nName: a\nVersion: 1\n".getBytes(StandardCharsets.ISO_8859_1);
 
-    assertThat(PkgInfo.readRelease(treeWithPkgInfo(latin1Bytes), store, "a.zip"))
+    assertThat(PkgInfoReader.readRelease(treeWithPkgInfo(latin1Bytes), store, "a.zip"))
         .contains(new Release(ProjectName.of("a"), Version.parse("1")));
   }
 
@@ -87,7 +87,7 @@ class PkgInfoTest {
 
   @Test
   void returnsEmptyWithoutPkgInfo() {
-    assertThat(PkgInfo.readRelease(new SourceTree(new TreeMap<>()), store, "a.zip")).isEmpty();
+    assertThat(PkgInfoReader.readRelease(new SourceTree(new TreeMap<>()), store, "a.zip")).isEmpty();
   }
 
   @Test
@@ -105,7 +105,7 @@ class PkgInfoTest {
   }
 
   private Optional<Release> read(String text) {
-    return PkgInfo.readRelease(
+    return PkgInfoReader.readRelease(
         treeWithPkgInfo(text.getBytes(StandardCharsets.UTF_8)), store, "a.zip");
   }
 

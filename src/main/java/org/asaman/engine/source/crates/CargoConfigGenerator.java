@@ -6,16 +6,16 @@ import java.util.Set;
 import org.asaman.formats.toml.TomlLiterals;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Generates the Cargo `config.toml` that a build gets in a parent directory of its source. The
-/// file points Cargo to the vendored crates and adds rustc flags.
+/// Generates a Cargo `config.toml` that points to the vendored crates and adds rustc flags. The
+/// file goes into a parent directory of the package's source.
 ///
-/// The `RUSTFLAGS` variable would override the package's own flags, whereas Cargo merges the flags
-/// of configuration files.
+/// Setting `RUSTFLAGS` instead would override the package's own flags. Cargo merges flags that come
+/// from configuration files.
 ///
 /// @param sourceConfigs the package's own `.cargo/config.toml` files
-record CargoConfiguration(List<TomlTableReader> sourceConfigs) {
-  /// Replaces Cargo's default registry with the `crates` directory, a sibling of the directory that
-  /// holds the generated file.
+record CargoConfigGenerator(List<TomlTableReader> sourceConfigs) {
+  /// Makes Cargo read crates from a local directory instead of its default registry. That
+  /// directory, `crates`, is next to `.cargo`.
   private static final String CRATES_IO_REPLACEMENT =
       """
       [source.crates-io]

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SourceTarballTest {
+class RepackedSdistTarballTest {
   @TempDir Path folder;
 
   private void runShell(String script) throws Exception {
@@ -30,14 +30,14 @@ class SourceTarballTest {
   }
 
   @Test
-  void systemTarExtractsOriginalFiles() throws Exception {
+  void extractingWithTarRestoresOriginalFiles() throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest sdist =
           createSdist(
               store,
               "mkdir empty sub; for n in 95 96 97 200; do f=sub/$(printf %0${n}d 0); head -c $((n + 416)) /dev/zero > $f; ln -s $f l$n; done;"
                   + " ln -s ../setup.py sub/up; echo y > \"$(printf 'gr\\303\\274n x')\"; echo z > run; chmod +x run");
-      SourceTarball tarball = SourceTarball.repack("a-1.tar.gz", sdist, store).orElseThrow();
+      RepackedSdistTarball tarball = RepackedSdistTarball.repack("a-1.tar.gz", sdist, store).orElseThrow();
       runShell(
           "mkdir out; LC_ALL=C tar -C out -xmf '"
               + store.verifiedPath(tarball.tar())
@@ -56,9 +56,9 @@ class SourceTarballTest {
         "ln -s setup.py PKG-INFO",
         "head -c 9000000 /dev/zero > large"
       })
-  void skipsRepackingForCargoLinksOrLargeFiles(String script) throws Exception {
+  void doesNotRepackSdistWithUnsupportedFiles(String script) throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(SourceTarball.repack("a-1.tar.gz", createSdist(store, script), store)).isEmpty();
+      assertThat(RepackedSdistTarball.repack("a-1.tar.gz", createSdist(store, script), store)).isEmpty();
     }
   }
 }

@@ -7,9 +7,9 @@ import java.util.List;
 import org.asaman.formats.toml.TomlTableReader;
 import org.junit.jupiter.api.Test;
 
-class CargoConfigurationTest {
+class CargoConfigGeneratorTest {
   @Test
-  void putsRustFlagsInTableThatCargoMerges() {
+  void addsRustFlagsWithoutOverridingPackageFlags() {
     assertThat(render("")).contains("[build]\nrustflags = [\"-C\", \"x\"]");
     assertThat(render("[build]\nrustflags = ['-C', 'y']")).contains("[build]\n");
     assertThat(render("[target.'cfg(unix)']\nrustflags = ['-C', 'y']"))
@@ -17,13 +17,13 @@ class CargoConfigurationTest {
   }
 
   @Test
-  void detectsVendoredCratesFromSourceReplacement() {
+  void detectsPackageThatVendorsItsOwnCrates() {
     assertThat(parse("[source.crates-io]\nreplace-with = 'mine'").hasVendoredCrates()).isTrue();
     assertThat(parse("[source.mine]\ndirectory = 'vendor'").hasVendoredCrates()).isFalse();
   }
 
   @Test
-  void detectsTargetCpuNative() {
+  void detectsNativeCpuOptimizationInRustFlags() {
     assertThat(
             parse("[target.x86_64-unknown-linux-gnu]\nrustflags = ['-C', 'target-cpu=native']")
                 .targetsNativeCpu())
@@ -38,7 +38,7 @@ class CargoConfigurationTest {
     return new String(toml, UTF_8);
   }
 
-  private static CargoConfiguration parse(String sourceConfig) {
-    return new CargoConfiguration(List.of(TomlTableReader.parse("config.toml", sourceConfig, "")));
+  private static CargoConfigGenerator parse(String sourceConfig) {
+    return new CargoConfigGenerator(List.of(TomlTableReader.parse("config.toml", sourceConfig, "")));
   }
 }

@@ -13,8 +13,9 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Identifies an sdist to fetch and build: a requirement, a local file or a build tool.
-public sealed interface SdistRequest {
+/// A request to fetch an sdist. It comes from a line in a requirements file, a local path or a
+/// build requirement.
+public sealed interface SdistFetchRequest {
 
   /// Returns the name to display before the sdist has been fetched.
   String subject();
@@ -22,17 +23,18 @@ public sealed interface SdistRequest {
   /// Wraps a fetch error with the origin of this request, such as a line in a requirements file.
   Problem addContext(Problem problem);
 
-  /// Returns the project name if this request comes from a requirement that has one.
+  /// Returns the project name for a named requirement such as `numpy==2.0`, and empty for any other
+  /// request.
   default Optional<ProjectName> project() {
     return this instanceof FromRequirement request ? request.line().project() : Optional.empty();
   }
 
   /// Requests the sdist for an entry in a requirements file.
   ///
-  /// @param lockedSdist the exact file, if a lock pins one
+  /// @param lockedSdist the exact sdist to download, if a lock file names one
   record FromRequirement(
       RequirementLine line, ProjectConfig config, Optional<DistributionFile> lockedSdist)
-      implements SdistRequest {
+      implements SdistFetchRequest {
     @Override
     public String subject() {
       return line.target() instanceof RequirementTarget.Named(Requirement requirement)
@@ -51,7 +53,7 @@ public sealed interface SdistRequest {
   }
 
   /// Requests a local sdist, either given on the command line or built from a project folder.
-  record LocalFile(Path path, ProjectConfig config, SourcePackage.Kind kind) implements SdistRequest {
+  record LocalFile(Path path, ProjectConfig config, SourcePackage.Kind kind) implements SdistFetchRequest {
     public LocalFile(Path path, ProjectConfig config) {
       this(path, config, SourcePackage.Kind.ARCHIVE);
     }
@@ -67,13 +69,14 @@ public sealed interface SdistRequest {
     }
   }
 
-  /// Requests the sdist of a build requirement that is itself built from source.
+  /// Requests the sdist of a build requirement, such as setuptools, in order to build that tool
+  /// from source too.
   ///
-  /// @param hashes the allowed file hashes of the release, which must include the sdist's
-  /// @param lockedSdist the exact file, if a lock pins one
+  /// @param hashes the sdist must match one of these hashes
+  /// @param lockedSdist the exact sdist to download, if a lock file names one
   record BuildTool(
       Release release, List<Hash> hashes, ProjectConfig config, Optional<DistributionFile> lockedSdist)
-      implements SdistRequest {
+      implements SdistFetchRequest {
     @Override
     public String subject() {
       return release.displayName();

@@ -10,15 +10,15 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Reads the name, version and `Requires-Python` from an sdist's PKG-INFO file.
-public final class PkgInfo {
+public final class PkgInfoReader {
   private static final String PATH = "PKG-INFO";
   private static final long MAX_FILE_BYTES = 16L << 20;
 
-  /// Keeps huge version strings out of error messages. A version this long could not fit in a file
-  /// name anyway.
+  /// Longer versions are rejected, to keep error messages short. They would not fit in a wheel's
+  /// file name anyway.
   private static final int MAX_VERSION_LENGTH = 1000;
 
-  private PkgInfo() {}
+  private PkgInfoReader() {}
 
   /// Returns the name and version from PKG-INFO, or empty if the file is missing or too large.
   public static Optional<Release> readRelease(

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class BuildSystemTableTest {
+class PyprojectBuildSystemTest {
   private static final String LEGACY_BACKEND = "setuptools.build_meta:__legacy__";
 
   @TempDir Path folder;
@@ -37,8 +37,8 @@ class BuildSystemTableTest {
   }
 
   @Test
-  void unwrapsAsamanBackend() {
-    BuildSystemTable buildSystem =
+  void replacesAsamanWrapperWithUnderlyingBackend() {
+    PyprojectBuildSystem buildSystem =
         read(
             """
             [build-system]
@@ -52,13 +52,13 @@ class BuildSystemTableTest {
 
     assertThat(buildSystem)
         .isEqualTo(
-            new BuildSystemTable(
+            new PyprojectBuildSystem(
                 List.of("hatchling"), "local:backend", List.of("tools"), /* canonical= */ true));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "[tool.asaman]", "[tool.asaman]\nbackend = 1", "[tool]\nasaman = 1"})
-  void rejectsAsamanBackendWithoutWrappedBackend(String toolTable) {
+  void rejectsAsamanWrapperWithoutUnderlyingBackend(String toolTable) {
     String text = "[build-system]\nrequires = []\nbuild-backend = \"asaman.backend\"\n" + toolTable;
     assertThat(catchThrowableOfType(AsamanException.class, () -> read(text)).problem())
         .isInstanceOf(Problem.BadArchive.class);
@@ -66,7 +66,7 @@ class BuildSystemTableTest {
 
   @Test
   void parsesRequirementsAndBackend() {
-    BuildSystemTable buildSystem =
+    PyprojectBuildSystem buildSystem =
         read(
             """
             [project]
@@ -87,8 +87,8 @@ class BuildSystemTableTest {
   }
 
   @Test
-  void parsesInTreeBackend() {
-    BuildSystemTable buildSystem =
+  void parsesBackendPathOfInTreeBackend() {
+    PyprojectBuildSystem buildSystem =
         read(
             """
             [build-system]
@@ -104,7 +104,7 @@ class BuildSystemTableTest {
 
   @Test
   void defaultsToLegacySetuptoolsWithoutBackend() {
-    BuildSystemTable buildSystem = read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
+    PyprojectBuildSystem buildSystem = read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
 
     assertThat(buildSystem.backend()).isEqualTo(LEGACY_BACKEND);
     assertThat(buildSystem.requires()).containsExactly("setuptools", "Cython");
@@ -112,12 +112,12 @@ class BuildSystemTableTest {
 
   @Test
   void defaultsToLegacySetuptoolsWithoutBuildSystem() {
-    assertThat(read("[tool.black]\nline-length = 88\n")).isEqualTo(BuildSystemTable.LEGACY);
-    assertThat(read("")).isEqualTo(BuildSystemTable.LEGACY);
-    assertThat(BuildSystemTable.read(treeWithFile("setup.py", "x"), store, "p.zip"))
-        .isEqualTo(BuildSystemTable.LEGACY);
-    assertThat(BuildSystemTable.LEGACY.backend()).isEqualTo(LEGACY_BACKEND);
-    assertThat(BuildSystemTable.LEGACY.requires()).containsExactly("setuptools >= 40.8.0");
+    assertThat(read("[tool.black]\nline-length = 88\n")).isEqualTo(PyprojectBuildSystem.LEGACY);
+    assertThat(read("")).isEqualTo(PyprojectBuildSystem.LEGACY);
+    assertThat(PyprojectBuildSystem.read(treeWithFile("setup.py", "x"), store, "p.zip"))
+        .isEqualTo(PyprojectBuildSystem.LEGACY);
+    assertThat(PyprojectBuildSystem.LEGACY.backend()).isEqualTo(LEGACY_BACKEND);
+    assertThat(PyprojectBuildSystem.LEGACY.requires()).containsExactly("setuptools >= 40.8.0");
   }
 
   @Test
@@ -193,7 +193,7 @@ class BuildSystemTableTest {
   private void assertRejected(SourceTree tree, String member, String message) {
     AsamanException error =
         catchThrowableOfType(
-            AsamanException.class, () -> BuildSystemTable.read(tree, store, "p-1.tar.gz"));
+            AsamanException.class, () -> PyprojectBuildSystem.read(tree, store, "p-1.tar.gz"));
     assertThat(error).isNotNull();
     assertThat(error.problem())
         .isInstanceOfSatisfying(
@@ -205,8 +205,8 @@ class BuildSystemTableTest {
             });
   }
 
-  private BuildSystemTable read(String text) {
-    return BuildSystemTable.read(treeWithFile("pyproject.toml", text), store, "p-1.tar.gz");
+  private PyprojectBuildSystem read(String text) {
+    return PyprojectBuildSystem.read(treeWithFile("pyproject.toml", text), store, "p-1.tar.gz");
   }
 
   private SourceTree treeWithFile(String path, String text) {

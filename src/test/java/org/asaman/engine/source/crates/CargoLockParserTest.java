@@ -8,7 +8,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.junit.jupiter.api.Test;
 
-class CargoLockTest {
+class CargoLockParserTest {
   private static final String HASH = "ab".repeat(32);
 
   @Test
@@ -30,12 +30,12 @@ class CargoLockTest {
         """
             .formatted(HASH);
 
-    assertThat(CargoLock.parseRegistryCrates("Cargo.lock", lockText))
-        .containsExactly(new Crate("itoa", "1.0.1", HASH));
+    assertThat(CargoLockParser.parseRegistryCrates("Cargo.lock", lockText))
+        .containsExactly(new RegistryCrate("itoa", "1.0.1", HASH));
   }
 
   @Test
-  void readsLegacyChecksumsFromMetadataTable() {
+  void readsChecksumsFromOldCargoLockFormat() {
     String lockText =
         """
         [[package]]
@@ -48,12 +48,12 @@ class CargoLockTest {
         """
             .formatted(HASH);
 
-    assertThat(CargoLock.parseRegistryCrates("Cargo.lock", lockText))
-        .containsExactly(new Crate("itoa", "1.0.1", HASH));
+    assertThat(CargoLockParser.parseRegistryCrates("Cargo.lock", lockText))
+        .containsExactly(new RegistryCrate("itoa", "1.0.1", HASH));
   }
 
   @Test
-  void rejectsUnknownGitHostWithLineNumber() {
+  void rejectsCrateFromUnknownGitHost() {
     assertRejected(
         """
         [[package]]
@@ -94,8 +94,8 @@ class CargoLockTest {
   private static void assertRejected(String lockText, String... messageParts) {
     assertThatThrownBy(() ->
             List.of(
-                CargoLock.parseRegistryCrates("p.tar.gz: Cargo.lock", lockText),
-                CargoLock.parseGitCrates("p.tar.gz: Cargo.lock", lockText)))
+                CargoLockParser.parseRegistryCrates("p.tar.gz: Cargo.lock", lockText),
+                CargoLockParser.parseGitCrates("p.tar.gz: Cargo.lock", lockText)))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(ProblemFormatter.oneLine(e.problem())).contains(messageParts));
