@@ -18,12 +18,12 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.evidence.InTotoStatement;
-import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.AttestationRejectedException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.RequirementsParserFuzzTarget;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.formats.wheel.RecordFuzzTarget;
+import org.asaman.formats.wheel.WheelRecordFuzzTarget;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.proof.compare.ElfFuzz;
 import org.asaman.proof.machine.MachineFuzz;
@@ -63,7 +63,7 @@ enum Reader {
   METADATA(data -> {
     var _ = PackageMetadataHeaders.parse(data);
   }),
-  RECORD(RecordFuzzTarget::read),
+  RECORD(WheelRecordFuzzTarget::read),
   SETUP_PY(data -> ProjectFuzz.read("setup.py", data)),
   SETUP_CFG(data -> ProjectFuzz.read("setup.cfg", data)),
   MANIFEST(data -> ProjectFuzz.read("MANIFEST.in", data)),
@@ -84,7 +84,7 @@ enum Reader {
   /// Reads, or throws what the user would be told.
   @FunctionalInterface
   private interface Reading {
-    void read(byte[] data) throws IOException, InterruptedException, RejectedStatementException;
+    void read(byte[] data) throws IOException, InterruptedException, AttestationRejectedException;
   }
 
   /// Where files lie that are to be read.
@@ -124,7 +124,7 @@ enum Reader {
       reading.read(data);
     } catch (AsamanException
         | IllegalArgumentException
-        | RejectedStatementException
+        | AttestationRejectedException
         | IOException _) {
       // Callers tell the user what is wrong.
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.evidence.PageStyle;
 
 /// One HTML file that needs nothing else: it holds a report's JSON, and `page.js` shows it.
@@ -33,18 +33,18 @@ public final class Page {
   }
 
   public static String style() {
-    return PageStyle.css() + Resource.text("apps/report/page.css");
+    return PageStyle.css() + ClasspathResources.text("apps/report/page.css");
   }
 
   private static String page(String json, String formAction) {
     String style = style();
     String script =
         SCRIPTS.stream()
-            .map(name -> Resource.text("apps/report/" + name))
+            .map(name -> ClasspathResources.text("apps/report/" + name))
             .collect(
                 Collectors.joining(
                     "\n", "\"use strict\";\nconst RULES = " + RuleGuide.json() + ";\n", ""));
-    return Resource.text("apps/report/page.html")
+    return ClasspathResources.text("apps/report/page.html")
         .formatted(
             hash(style), hash(script), formAction, style, ReportJson.escaped(json, UNSAFE), script);
   }

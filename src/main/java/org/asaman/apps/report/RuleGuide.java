@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -17,7 +17,7 @@ record RuleGuide(String group, String meaning, String example, String advice) {
   }
 
   static String json() {
-    return Resource.text("apps/report/rules.json");
+    return ClasspathResources.text("apps/report/rules.json");
   }
 
   static Optional<RuleGuide> of(String id) {

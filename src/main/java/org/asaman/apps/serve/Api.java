@@ -16,7 +16,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.Result;
 import tools.jackson.core.JacksonException;
@@ -36,7 +36,7 @@ record Api(Wheels wheels, Catalogue catalogue) {
     IndexServer.get(
         rules,
         "/openapi.json",
-        (_, answer) -> send(answer, Resource.text("apps/serve/openapi.json")));
+        (_, answer) -> send(answer, ClasspathResources.text("apps/serve/openapi.json")));
     IndexServer.get(rules, "/api/state", (_, answer) -> state(answer));
     IndexServer.get(rules, "/api/queue", (_, answer) -> send(answer, json(wheels.queue(MOST))));
     IndexServer.get(rules, "/api/wheels", this::list);

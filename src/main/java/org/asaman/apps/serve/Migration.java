@@ -1,6 +1,6 @@
 package org.asaman.apps.serve;
 
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.flywaydb.core.api.MigrationVersion;
 import org.flywaydb.core.api.migration.Context;
 import org.flywaydb.core.api.migration.JavaMigration;
@@ -30,7 +30,7 @@ record Migration(int number, String name) implements JavaMigration {
   }
 
   private String text() {
-    return Resource.text("apps/serve/db/%d-%s.sql".formatted(number, name));
+    return ClasspathResources.text("apps/serve/db/%d-%s.sql".formatted(number, name));
   }
 
   @Override

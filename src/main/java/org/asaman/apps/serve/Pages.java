@@ -20,7 +20,7 @@ import org.asaman.apps.report.Page;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.model.Coverage;
@@ -74,12 +74,12 @@ record Pages(
         rules,
         "/style.css",
         (_, answer) ->
-            Answers.send(answer, "text/css", Page.style() + Resource.text("apps/serve/serve.css")));
+            Answers.send(answer, "text/css", Page.style() + ClasspathResources.text("apps/serve/serve.css")));
     IndexServer.get(
         rules,
         "/live.js",
         (_, answer) ->
-            Answers.send(answer, "text/javascript", Resource.text("apps/serve/live.js")));
+            Answers.send(answer, "text/javascript", ClasspathResources.text("apps/serve/live.js")));
   }
 
   private static void page(ServerResponse answer, Consumer<HtmlTemplateOutput> template) {

@@ -13,7 +13,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.wheel.CanonicalizationChange;
+import org.asaman.formats.wheel.WheelRepackChange;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -22,14 +22,13 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Describes what a wheel was built from. It is stored next to the wheel as `WHEEL.build.json`, and
-/// the component names of all records here are its JSON keys.
-///
+/// Describes what a wheel was built from. It is stored next to the wheel, in `<wheel>.build.json`.
 /// It contains no build time, host name or user, so repeating a build gives the same record.
 ///
-/// @param inputs everything that determines the wheel's bytes; equal for independent builds of the
-///   same wheel
-/// @param run incidental details of this particular build
+/// Do not rename the fields here or in the nested records: they are the JSON keys.
+///
+/// @param inputs everything that determines the wheel's bytes
+/// @param run details that may differ between two builds of the same wheel
 public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run) {
   /// Appended to a wheel's file name to name its build record.
   public static final String SUFFIX = ".build.json";
@@ -55,24 +54,23 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
         run);
   }
 
-  /// The final wheel that the build delivered.
+  /// The wheel file that the build produced.
   ///
-  /// @param canonical true if the wheel was rewritten in canonical form, and false if it is the
-  ///   backend's unchanged output
+  /// @param canonical true if asaman repacked the wheel deterministically, and false if it is the
+  ///   build backend's unchanged output
   public record WheelFile(
       String filename, String sha256, long size, boolean pure, boolean canonical) {}
 
   /// Everything that determines the bytes of a wheel.
   ///
-  /// @param crates the crates provided to Cargo, each as `NAME VERSION sha256:HASH`
-  /// @param cargoLocks the text of each `Cargo.lock` that was generated because the source lacks
-  ///   it, by path
-  /// @param toolchain the system's compiler, libraries and packages; empty for a pure wheel, or if
-  ///   a rootfs provides them
-  /// @param network true if the build had network access, in which case its downloads are
-  ///   unverified
+  /// @param crates the Rust crates provided to Cargo, each as `NAME VERSION sha256:HASH`
+  /// @param cargoLocks maps the path of each generated `Cargo.lock` to its text. One is generated
+  ///   if the sdist has none
+  /// @param toolchain the build machine's compiler, libraries and packages; empty for a pure wheel
+  ///   or a build inside an image
+  /// @param network true if the build had network access, so it may have used unverified downloads
   /// @param environment all environment variables except `PATH`
-  /// @param wraps the wrap archives provided to Meson, each as `FILE SIZE sha256:HASH`
+  /// @param wraps the archives of Meson subprojects, each as `FILE SIZE sha256:HASH`
   public record Inputs(
       String name,
       String version,
@@ -90,8 +88,9 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       SortedMap<String, String> environment,
       Optional<Repair> repair,
       Optional<List<String>> wraps) {
-    /// Returns a short hash of the inputs that the lock and the options determine, excluding
-    /// machine-specific ones. Verified files store this hash, so its computation must never change.
+    /// Returns a short hash of the build inputs, leaving out those that vary by machine. Never
+    /// change how it is computed: `asaman sync` saves the hash in users' projects, and compares it
+    /// in later runs.
     public String lockedInputsDigest() {
       List<?> parts =
           List.of(
@@ -123,10 +122,11 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   public record Sdist(String filename, String sha256, long size) {}
 
-  /// The build system that the source declares, and the user's overrides.
+  /// The sdist's `[build-system]` table, and the user's overrides.
   ///
-  /// @param dynamicRequires the additional build requirements that the backend requested, verbatim
-  /// @param settings the overrides from the project's settings, one per line
+  /// @param dynamicRequires the requirements from the backend's `get_requires_for_build_wheel`,
+  ///   verbatim
+  /// @param settings the user's asaman settings for this package, one string each
   public record BuildSystem(
       String buildBackend,
       List<String> backendPath,
@@ -137,7 +137,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   /// A build requirement, resolved to the wheel that was installed.
   ///
-  /// @param from the wheel's origin: built from source, or taken prebuilt and for what reason
+  /// @param from `index` if the wheel was downloaded, or `source` if asaman built it. The values
+  ///   `seed` and `allowed` mark a download that the user exempted from `--build-deps=source`
   public record Requirement(
       String name, String version, String filename, String sha256, String from) {}
 
@@ -150,10 +151,10 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   ///   packages
   public record Root(String digest, Optional<String> system, List<String> packages) {}
 
-  /// The auditwheel repair that was applied to the wheel after the build.
+  /// Describes the `auditwheel repair` run on the built wheel.
   ///
   /// @param asked the requested platform tag, if any
-  /// @param grafted the libraries that were bundled into the wheel
+  /// @param grafted the libraries that auditwheel copied into the wheel
   public record Repair(
       Optional<String> asked, boolean strip, List<Requirement> tools, List<Graft> grafted) {}
 
@@ -168,15 +169,15 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   /// Details that may differ between independent builds of the same wheel.
   ///
-  /// @param interpreter the hash of all interpreter properties that can affect a wheel
+  /// @param interpreter a hash of the Python's properties that can affect a wheel
   /// @param path the build's `PATH` variable
-  /// @param asOf the cutoff date for resolving build requirements
-  /// @param asOfReason why that cutoff date was chosen
-  /// @param undated the build requirements for which the index gives no upload time
-  /// @param rawSha256 the hash of the wheel before canonicalization
+  /// @param asOf the `--exclude-newer` date for resolving build requirements
+  /// @param asOfReason why that date was chosen
+  /// @param undated the build requirements that have no upload time on the index
+  /// @param rawSha256 the hash of the wheel before asaman repacked it
   /// @param remarks warnings about the wheel
-  /// @param built the wheel's file name before the repair, if it was repaired
-  /// @param stripped the files that the repair stripped
+  /// @param built the wheel's file name before auditwheel ran, if it did
+  /// @param stripped the binaries whose symbols were stripped
   public record Run(
       String program,
       String sandbox,
@@ -190,12 +191,13 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       Optional<String> asOfReason,
       List<String> undated,
       String rawSha256,
-      List<CanonicalizationChange> changes,
+      List<WheelRepackChange> changes,
       List<String> remarks,
       Optional<String> built,
       List<String> stripped) {}
 
-  /// Returns a mapper builder with the JSON conventions that build records and recipes share.
+  /// Returns a JSON mapper builder for files that describe builds: kebab-case keys, indented
+  /// output, and no absent values.
   public static JsonMapper.Builder newMapperBuilder() {
     return JsonMapper.builder()
         .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)

@@ -4,15 +4,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Upgrades an `asaman/build-record/1` record, which has the same data but does not group it into
-/// `inputs` and `run`.
+/// Converts a `.build.json` file from format 1 to the current format. The data stays the same, but
+/// is regrouped under the keys `inputs` and `run`.
 final class BuildRecordV1Converter {
   static final String SCHEMA = "asaman/build-record/1";
 
   private BuildRecordV1Converter() {}
 
-  /// Restructures a record in place. Missing required fields stay missing, so that deserialization
-  /// rejects the record.
+  /// Converts the JSON to the current format in place. Does not fill in missing required fields, so
+  /// that an incomplete record still fails to parse.
   static void upgrade(ObjectNode record, String newSchema) {
     record.put("schema", newSchema);
     JsonNode buildRequirements = record.path("build-requirements");
@@ -36,7 +36,8 @@ final class BuildRecordV1Converter {
       buildSystem.putIfAbsent("settings", buildSystem.arrayNode());
     }
     if (record.path("toolchain") instanceof ArrayNode lines) {
-      // Version 1 also lists packages that were not installed. Those have no version.
+      // Format 1 also listed system packages that were not installed, as a name without a version.
+      // Drop those lines.
       lines.removeIf(line -> line.asString("").matches("packages: \\S+ *"));
     }
     renameFieldInEach(buildRequirements.path("packages"), "installed", "filename");

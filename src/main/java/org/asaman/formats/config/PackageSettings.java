@@ -18,7 +18,7 @@ import org.asaman.formats.config.PackageSettingDefinition.Locked;
 import org.asaman.formats.config.PackageSettingDefinition.NotLocked;
 import org.asaman.formats.config.PackageSettingDefinition.Stage;
 import org.asaman.formats.toml.TomlLiterals;
-import org.asaman.formats.wheel.BuildTag;
+import org.asaman.formats.wheel.WheelBuildTag;
 
 /// Defines every key that a `[packages.NAME]` table accepts.
 ///
@@ -168,7 +168,7 @@ public final class PackageSettings {
           PackageSettings::lastWins,
           lockedAsUnorderedArray("system-libraries"));
 
-  public static final PackageSettingDefinition<Optional<BuildTag>> BUILD_TAG =
+  public static final PackageSettingDefinition<Optional<WheelBuildTag>> BUILD_TAG =
       declare(
           "build-tag",
           Stage.WHEEL,

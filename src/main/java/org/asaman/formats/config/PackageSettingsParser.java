@@ -13,7 +13,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.formats.wheel.BuildTag;
+import org.asaman.formats.wheel.WheelBuildTag;
 
 /// Parses and validates the values of one `[packages.NAME]` table.
 ///
@@ -145,11 +145,11 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
         key, text -> requireMatch(text, "\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
   }
 
-  BuildTag parseBuildTag(String key) {
+  WheelBuildTag parseBuildTag(String key) {
     return toml.parseRequired(
         key,
         text ->
-            BuildTag.parse(
+            WheelBuildTag.parse(
                 requireMatch(
                     text,
                     "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?",

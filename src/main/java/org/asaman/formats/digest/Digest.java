@@ -13,7 +13,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The SHA-256 (64 lower-case hex digits) and size in bytes of some content, like REAPI's `Digest`.
+/// Identifies content by its SHA-256 (64 lower-case hex digits) and its size in bytes, like
+/// `Digest` in Bazel's Remote Execution API.
 public record Digest(String hash, long size) {
 
   private static final Pattern STRING_PATTERN = Pattern.compile("[0-9a-f]{64}/[0-9]{1,18}");

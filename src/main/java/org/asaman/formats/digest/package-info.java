@@ -1,4 +1,5 @@
-/// Identifies content by its SHA-256 and size. The cache and REAPI actions refer to files this way.
+/// Identifies content by its SHA-256 and size. The cache and remote build servers refer to files
+/// this way.
 ///
 /// Start at [Digest].
 package org.asaman.formats.digest;

@@ -1,6 +1,6 @@
 package org.asaman.formats.evidence;
 
-import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
+import static org.asaman.formats.evidence.AttestationRejectionReason.rejectUnless;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -17,7 +17,8 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// An in-toto statement about one wheel. Its signed form is a DSSE envelope in a Sigstore bundle.
+/// An attestation about one wheel, in the in-toto format. When signed, it is stored as a Sigstore
+/// bundle (`.sigstore.json`).
 ///
 /// @param fileName the wheel's file name
 /// @param predicate the claims about the wheel, in the schema that `predicateType` names
@@ -66,7 +67,8 @@ public record InTotoStatement(
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /// Returns DSSE's pre-authentication encoding (PAE), the bytes that the signature covers.
+  /// Returns the bytes to sign: a header with the payload's type and length, and then the payload.
+  /// The DSSE signature format calls this the pre-authentication encoding.
   private static byte[] preAuthEncode(String payloadType, byte[] payload) {
     byte[] header =
         "DSSEv1 %d %s %d "
@@ -77,77 +79,78 @@ public record InTotoStatement(
 
   /// Parses a Sigstore bundle, and returns its statement only if `key` signed it.
   public static InTotoStatement readVerified(byte[] content, VerifyingKey key)
-      throws RejectedStatementException {
+      throws AttestationRejectedException {
     JsonNode bundle = parseJsonObject(content);
     rejectUnknownFields(bundle, "mediaType", "verificationMaterial", "dsseEnvelope");
     rejectUnless(
-        stringAt(bundle, "/mediaType").equals(BUNDLE_MEDIA_TYPE), StatementRejection.MEDIA_TYPE);
+        stringAt(bundle, "/mediaType").equals(BUNDLE_MEDIA_TYPE), AttestationRejectionReason.MEDIA_TYPE);
     rejectUnknownFields(bundle.path("verificationMaterial"), "publicKey");
     rejectUnknownFields(bundle.at("/verificationMaterial/publicKey"), "hint");
     String keyHint = stringAt(bundle, "/verificationMaterial/publicKey/hint");
-    rejectUnless(keyHint.equals(key.id()), StatementRejection.WRONG_KEY);
+    rejectUnless(keyHint.equals(key.id()), AttestationRejectionReason.WRONG_KEY);
     rejectUnknownFields(bundle.at("/dsseEnvelope/signatures/0"), "sig");
     return parseStatement(verifyEnvelope(bundle.path("dsseEnvelope"), key, Set.of(PAYLOAD_TYPE)));
   }
 
-  /// Verifies that `key` signed a DSSE envelope, and returns the parsed payload.
+  /// Verifies that `key` signed the envelope (a payload with its signature, in the DSSE format),
+  /// and returns the parsed payload.
   static JsonNode verifyEnvelope(JsonNode envelope, VerifyingKey key, Set<String> allowedTypes)
-      throws RejectedStatementException {
+      throws AttestationRejectedException {
     rejectUnknownFields(envelope, "payload", "payloadType", "signatures");
     String payloadType = stringAt(envelope, "/payloadType");
-    rejectUnless(allowedTypes.contains(payloadType), StatementRejection.PAYLOAD_TYPE);
+    rejectUnless(allowedTypes.contains(payloadType), AttestationRejectionReason.PAYLOAD_TYPE);
     JsonNode signatures = envelope.path("signatures");
-    rejectUnless(signatures.isArray() && signatures.size() == 1, StatementRejection.SIGNATURES);
+    rejectUnless(signatures.isArray() && signatures.size() == 1, AttestationRejectionReason.SIGNATURES);
     rejectUnknownFields(signatures.path(0), "sig", "keyid");
     byte[] payload = decodeBase64At(envelope, "/payload");
     byte[] signature = decodeBase64At(envelope, "/signatures/0/sig");
     rejectUnless(
         key.verifies(preAuthEncode(payloadType, payload), signature),
-        StatementRejection.BAD_SIGNATURE);
+        AttestationRejectionReason.BAD_SIGNATURE);
     return parseJsonObject(payload);
   }
 
-  /// Parses a Sigstore bundle without checking its signature. The result is only for listing
-  /// statements, and must never be trusted.
-  public static InTotoStatement readUnverified(byte[] content) throws RejectedStatementException {
+  /// Parses a Sigstore bundle without checking its signature. Use the result only to list the
+  /// available attestations, and never trust it.
+  public static InTotoStatement readUnverified(byte[] content) throws AttestationRejectedException {
     return parseStatement(
         parseJsonObject(decodeBase64At(parseJsonObject(content), "/dsseEnvelope/payload")));
   }
 
-  private static InTotoStatement parseStatement(JsonNode json) throws RejectedStatementException {
+  private static InTotoStatement parseStatement(JsonNode json) throws AttestationRejectedException {
     rejectUnknownFields(json, "_type", "subject", "predicateType", "predicate");
-    rejectUnless(stringAt(json, "/_type").equals(STATEMENT_TYPE), StatementRejection.STATEMENT);
-    rejectUnless(json.path("predicate").isObject(), StatementRejection.STATEMENT);
+    rejectUnless(stringAt(json, "/_type").equals(STATEMENT_TYPE), AttestationRejectionReason.STATEMENT);
+    rejectUnless(json.path("predicate").isObject(), AttestationRejectionReason.STATEMENT);
     JsonNode subject = json.path("subject");
-    rejectUnless(subject.isArray() && subject.size() == 1, StatementRejection.SUBJECT);
+    rejectUnless(subject.isArray() && subject.size() == 1, AttestationRejectionReason.SUBJECT);
     rejectUnknownFields(subject.path(0), "name", "digest");
     rejectUnknownFields(subject.at("/0/digest"), "sha256");
     String fileName = stringAt(subject, "/0/name");
     String sha256 = stringAt(subject, "/0/digest/sha256");
     rejectUnless(
         WheelName.tryParse(fileName).isPresent() && sha256.matches("[0-9a-f]{64}"),
-        StatementRejection.SUBJECT);
+        AttestationRejectionReason.SUBJECT);
     return new InTotoStatement(
         fileName, sha256, stringAt(json, "/predicateType"), json.path("predicate"));
   }
 
-  static JsonNode parseJsonObject(byte[] content) throws RejectedStatementException {
-    rejectUnless(content.length <= MAX_FILE_BYTES, StatementRejection.TOO_LARGE);
+  static JsonNode parseJsonObject(byte[] content) throws AttestationRejectedException {
+    rejectUnless(content.length <= MAX_FILE_BYTES, AttestationRejectionReason.TOO_LARGE);
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
       JsonNode json = JSON.readTree(text);
-      rejectUnless(json.isObject(), StatementRejection.NOT_JSON);
+      rejectUnless(json.isObject(), AttestationRejectionReason.NOT_JSON);
       return json;
     } catch (CharacterCodingException | JacksonException _) {
-      throw new RejectedStatementException(StatementRejection.NOT_JSON);
+      throw new AttestationRejectedException(AttestationRejectionReason.NOT_JSON);
     }
   }
 
   private static void rejectUnknownFields(JsonNode object, String... allowedFields)
-      throws RejectedStatementException {
+      throws AttestationRejectedException {
     Set<String> unknownFields = new HashSet<>(object.propertyNames());
     unknownFields.removeAll(Set.of(allowedFields));
-    rejectUnless(unknownFields.isEmpty(), StatementRejection.UNKNOWN_FIELD);
+    rejectUnless(unknownFields.isEmpty(), AttestationRejectionReason.UNKNOWN_FIELD);
   }
 
   /// Returns the string at a JSON pointer, or an empty string if the value is missing or has
@@ -157,11 +160,11 @@ public record InTotoStatement(
     return node.isString() ? node.asString() : "";
   }
 
-  static byte[] decodeBase64At(JsonNode json, String pointer) throws RejectedStatementException {
+  static byte[] decodeBase64At(JsonNode json, String pointer) throws AttestationRejectedException {
     try {
       return Base64.getDecoder().decode(stringAt(json, pointer));
     } catch (IllegalArgumentException _) {
-      throw new RejectedStatementException(StatementRejection.ENCODING);
+      throw new AttestationRejectedException(AttestationRejectionReason.ENCODING);
     }
   }
 }

@@ -8,21 +8,22 @@ import java.util.Arrays;
 
 /// Converts OpenSSL and OpenSSH private keys to PKCS #8, the format that Java reads.
 final class PrivateKeyConverter {
-  /// The bytes before the seed in a PKCS #8 Ed25519 key.
+  /// The fixed header of an Ed25519 private key in PKCS #8 format. The 32 key bytes follow it.
   static final byte[] ED25519_PREFIX = VerifyingKey.parseHex("302e020100300506032b657004220420");
 
-  /// The PKCS #8 version and algorithm identifier that precede a SEC 1 P-256 key.
+  /// The fixed fields at the start of a P-256 private key in PKCS #8 format: the version and the
+  /// algorithm identifier.
   private static final byte[] P256_PREFIX =
       VerifyingKey.parseHex("020100301306072a8648ce3d020106082a8648ce3d030107");
 
   private PrivateKeyConverter() {}
 
-  /// Converts a SEC 1 key, as written by `openssl ecparam -genkey`.
+  /// Converts an `EC PRIVATE KEY` (SEC 1 format, from `openssl ecparam -genkey`) to PKCS #8.
   static byte[] fromSec1(byte[] key) {
     return encodeDer(0x30, concat(P256_PREFIX, encodeDer(0x04, key)));
   }
 
-  /// Converts an unencrypted OpenSSH key, as written by `ssh-keygen`.
+  /// Converts an unencrypted private key from `ssh-keygen` to PKCS #8.
   static byte[] fromOpenSsh(byte[] encodedKey) {
     try {
       ByteBuffer in = ByteBuffer.wrap(encodedKey);

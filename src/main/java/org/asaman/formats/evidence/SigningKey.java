@@ -62,7 +62,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
   /// passphrase is empty.
   public String toPem(char[] passphrase) {
     if (passphrase.length == 0) {
-      return Pem.encode("PRIVATE KEY", privateKey.getEncoded()) + verifyingKey.toPem();
+      return PemCodec.encode("PRIVATE KEY", privateKey.getEncoded()) + verifyingKey.toPem();
     }
     try {
       byte[] salt = new byte[16];
@@ -76,7 +76,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
       parameters.init(cipher.getParameters().getEncoded());
       byte[] encodedKey = new EncryptedPrivateKeyInfo(parameters, ciphertext).getEncoded();
-      return Pem.encode("ENCRYPTED PRIVATE KEY", encodedKey) + verifyingKey.toPem();
+      return PemCodec.encode("ENCRYPTED PRIVATE KEY", encodedKey) + verifyingKey.toPem();
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException(e); // Every JDK supports this cipher.
     }
@@ -85,7 +85,8 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
   private static SecretKey createPassphraseKey(String algorithm, char[] passphrase)
       throws GeneralSecurityException {
     AsamanException.throwUsageIf(
-        !new String(passphrase).matches("[ -~]*"), // Java accepts only printable ASCII.
+        // Java's password-based encryption accepts only printable ASCII.
+        !new String(passphrase).matches("[ -~]*"),
         "a passphrase has letters that are not ASCII",
         "use a key with another one");
     return SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(passphrase));
@@ -135,7 +136,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
         throw AsamanException.badFile(file, "is not a key", SUPPORTED_KEYS_HINT);
       }
-      return Pem.decode(new String(Files.readAllBytes(file), StandardCharsets.US_ASCII));
+      return PemCodec.decode(new String(Files.readAllBytes(file), StandardCharsets.US_ASCII));
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
@@ -165,7 +166,8 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       throws IOException {
     EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(encodedKey);
     try {
-      // The key's algorithm is only the family (PBES2). Its parameters name the actual cipher.
+      // Take the cipher name from the parameters. `info.getAlgName()` may give only the generic
+      // scheme, PBES2.
       String algorithm = String.valueOf(info.getAlgParameters());
       Cipher cipher = Cipher.getInstance(algorithm);
       cipher.init(
@@ -177,10 +179,10 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
     }
   }
 
-  /// Decodes a PKCS #8 private key.
+  /// Decodes a PKCS #8 private key, and pairs it with its public key.
   ///
-  /// @param publicKeyBlock the public key from the same PEM file, needed because Java omits it when
-  ///   it encodes a private key
+  /// @param publicKeyBlock the file's `PUBLIC KEY` block, if any. Private keys written by Java need
+  ///   it, because they do not embed the public key
   private static SigningKey fromPkcs8(byte[] encodedKey, Optional<byte[]> publicKeyBlock)
       throws GeneralSecurityException {
     boolean isEd25519 = VerifyingKey.startsWith(encodedKey, PrivateKeyConverter.ED25519_PREFIX);
@@ -197,8 +199,8 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
             : extractP256PublicKey(encodedKey));
   }
 
-  /// Regenerates the key pair from its seed, because Java computes an Ed25519 public key only
-  /// during key generation.
+  /// Computes the public key for an Ed25519 private key. Java has no API for this, so the private
+  /// bytes are fed to the key generator as its "random" input.
   private static VerifyingKey deriveEd25519PublicKey(byte[] seed) throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
     generator.initialize(
@@ -214,7 +216,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
     return VerifyingKey.fromDer(generator.generateKeyPair().getPublic().getEncoded());
   }
 
-  /// Extracts the uncompressed public point from the last 65 bytes of a P-256 private key.
+  /// Extracts the public key that is embedded in the last 65 bytes of an encoded P-256 private key.
   private static VerifyingKey extractP256PublicKey(byte[] encodedKey) {
     int start = encodedKey.length - 65;
     if (start < 0 || encodedKey[start] != 4) {

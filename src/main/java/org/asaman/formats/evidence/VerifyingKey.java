@@ -14,7 +14,7 @@ import org.asaman.formats.digest.Digest;
 ///
 /// @param algorithm Java's name for the signature algorithm
 public record VerifyingKey(PublicKey key, String algorithm) {
-  /// The bytes before the public point in a DER-encoded P-256 key.
+  /// The fixed header of a DER-encoded P-256 public key. The 65 key bytes follow it.
   static final byte[] P256_PREFIX =
       parseHex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
 
@@ -60,7 +60,8 @@ public record VerifyingKey(PublicKey key, String algorithm) {
     return HexFormat.of().parseHex(text);
   }
 
-  /// Returns the ID by which signed files refer to this key: the SHA-256 of its DER encoding.
+  /// Returns the key ID, which is the SHA-256 of the DER-encoded key. Signed files use it to name
+  /// their signer.
   public String id() {
     return Digest.of(key.getEncoded()).hash();
   }
@@ -83,10 +84,10 @@ public record VerifyingKey(PublicKey key, String algorithm) {
 
   /// Returns the key as PEM, which OpenSSL and cosign can read.
   public String toPem() {
-    return Pem.encode("PUBLIC KEY", key.getEncoded());
+    return PemCodec.encode("PUBLIC KEY", key.getEncoded());
   }
 
-  /// Returns the key as one line of Base64, the form used in the settings.
+  /// Returns the key as one line of Base64. Users list trusted keys in this form in their settings.
   @Override
   public String toString() {
     return Base64.getEncoder().encodeToString(key.getEncoded());

@@ -1,5 +1,5 @@
-/// Reads and writes signing keys and signed in-toto statements about wheels, and reads the
-/// attestations of OSS Rebuild. This package checks formats and signatures, and its callers decide
+/// Reads and writes signing keys and signed attestations about wheels. Also reads attestations from
+/// Google's OSS Rebuild service. This package checks only formats and signatures; callers decide
 /// which keys to trust.
 ///
 /// Start at [InTotoStatement].

@@ -1,4 +1,4 @@
 /// Reads the text resources that are packaged with asaman, such as Python scripts and data tables.
 ///
-/// Start at [Resource].
+/// Start at [ClasspathResources].
 package org.asaman.formats.resource;

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A package, library or crate in an SBOM. The version and the package URL are empty if they are
-/// unknown.
+/// A package, library or Rust crate in an SBOM.
 ///
-/// @param cpes the component's CPE names, by which vulnerability scanners match native libraries
-/// @param hashes hex digests by CycloneDX algorithm name, such as `SHA-256`
+/// @param version empty if unknown
+/// @param purl the package URL, such as `pkg:pypi/six@1.17.0`; empty if unknown
+/// @param cpes the product IDs (CPEs) that vulnerability scanners use for native libraries
+/// @param hashes maps an algorithm, such as `SHA-256`, to a hex digest
 /// @param shipped false if the component is used only at build time
 public record SbomComponent(
     String name,
@@ -47,8 +48,9 @@ public record SbomComponent(
     return purl.startsWith("pkg:" + type + "/");
   }
 
-  /// Returns true if vulnerability scanners need a CPE to match this component, and it has none.
-  /// They match Python packages, crates and Linux distribution packages by package URL instead.
+  /// Returns true if vulnerability scanners would miss this library, because it has no product ID
+  /// (CPE). Python, Rust and Linux distribution packages need none: scanners identify them by
+  /// package URL.
   public boolean lacksCpe() {
     return cpes.isEmpty() && (purl.isEmpty() || hasPurlType("conda") || hasPurlType("generic"));
   }
@@ -66,10 +68,11 @@ public record SbomComponent(
     return new SbomComponent(name, version, purl, cpes, newLicenses, hashes, shipped);
   }
 
-  /// Returns a copy with the upstream name that security advisories use, and with CPEs if the
-  /// version is known.
-  public SbomComponent withUpstream(UpstreamProject project) {
-    // conda-forge may put an epoch such as `1!` before a version, and writes `_` for `-`.
+  /// Returns a copy that is named as in security advisories, such as `postgresql` for `libpq`. If
+  /// the version is known, also adds the product IDs (CPEs) for vulnerability scanners.
+  public SbomComponent withUpstream(NativeLibraryProject project) {
+    // Convert the conda version to the upstream one: drop an epoch such as `1!`, and turn `_` back
+    // into `-`.
     String upstreamVersion = version.replaceFirst("^\\d+!", "").replace('_', '-');
     return new SbomComponent(
         project.name(),

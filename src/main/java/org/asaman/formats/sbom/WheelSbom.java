@@ -22,10 +22,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The components listed in a wheel's CycloneDX and SPDX files (PEP 770). The files are untrusted,
-/// so malformed values are dropped.
+/// The packages and libraries listed in a wheel's SBOM files (PEP 770), in CycloneDX or SPDX
+/// format. The files are untrusted, so malformed values are dropped.
 ///
-/// @param dependencies the direct dependencies of each component, where the files declare them
+/// @param dependencies the direct dependencies of each entry, where the files declare them
 public record WheelSbom(
     List<SbomComponent> components, Map<SbomComponent, List<SbomComponent>> dependencies) {
   private static final int MAX_FILES = 20;
@@ -51,7 +51,7 @@ public record WheelSbom(
         }
       }
     } catch (IOException | AsamanException _) {
-      // A corrupt wheel is reported by the code that reads its other files.
+      // Ignore a corrupt wheel here. The error is reported when the wheel's other files are read.
     }
     return sbom;
   }

@@ -11,9 +11,11 @@ import java.util.regex.Pattern;
 /// @param project the folder name without `.libs`
 /// @param stem the part of the file name before the hash
 public record BundledLibrary(String project, String stem) {
-  /// Allows several hashes, because a library copied from another wheel has two. The version suffix
-  /// cannot end in a Python extension such as `.py` or `.pth`. `$` is excluded, because the dynamic
-  /// loader would expand it.
+  /// Matches a library name with auditwheel's hash, such as `libssl-1a2b3c4d.so.3`. The hash
+  /// repeats if the library was copied from another wheel.
+  ///
+  /// Two unsafe forms do not match: Python files such as `.so.py` or `.so.pth`, and names with a
+  /// `$`, which the dynamic loader would expand.
   private static final String FILE_NAME_REGEX =
       "([^/$]{1,200}?)(?:-[0-9a-f]{8}){1,3}((?:\\.[^/$]{0,50})?\\.so(?:\\.[\\w.+-]{0,50}\\d[a-z]{0,3})?)";
 

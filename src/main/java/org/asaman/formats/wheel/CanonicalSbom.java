@@ -35,10 +35,10 @@ import tools.jackson.databind.node.StringNode;
 /// @param changes a short phrase for each thing that was normalized; empty if the file was already
 ///   canonical
 public record CanonicalSbom(String text, List<String> changes) {
-  /// An SBOM over this size is left unchanged, and so is any after the first `MAX_FILES` of a
-  /// wheel.
+  /// An SBOM larger than this is left unchanged.
   private static final int MAX_FILE_BYTES = 1 << 20;
 
+  /// At most this many SBOMs per wheel are normalized. The rest are left unchanged.
   private static final int MAX_FILES = 20;
 
   private static final JsonMapper JSON =
@@ -72,17 +72,16 @@ public record CanonicalSbom(String text, List<String> changes) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Returns the canonical forms of the wheel's SBOMs by path, omitting SBOMs that are already
-  /// canonical.
+  /// Normalizes the wheel's SBOM files, and returns those that changed, keyed by path.
   static SortedMap<String, CanonicalSbom> canonicalizeAll(ValidatedWheel wheel, long epochSecond)
       throws IOException {
-    SortedMap<String, CanonicalSbom> sbomsByPath = new TreeMap<>(RecordFile.UTF8_ORDER);
+    SortedMap<String, CanonicalSbom> sbomsByPath = new TreeMap<>(WheelRecordFile.UTF8_ORDER);
     List<ZipMember> members =
         wheel.members().stream()
             .filter(member -> member.isRegularFile() && member.size() <= MAX_FILE_BYTES)
             .filter(member -> member.name().startsWith(wheel.distInfo() + "/sboms/"))
             .filter(member -> member.name().endsWith(".json"))
-            .sorted(Comparator.comparing(ZipMember::name, RecordFile.UTF8_ORDER))
+            .sorted(Comparator.comparing(ZipMember::name, WheelRecordFile.UTF8_ORDER))
             .limit(MAX_FILES)
             .toList();
     for (ZipMember member : members) {
@@ -169,8 +168,8 @@ public record CanonicalSbom(String text, List<String> changes) {
     return false;
   }
 
-  /// Returns a copy of the document with all file URLs made relative to their common ancestor,
-  /// which is taken to be the build folder.
+  /// Returns a copy of the SBOM without the build folder in its `file://` URLs. The longest folder
+  /// prefix that all URLs share is assumed to be the build folder.
   private static JsonNode relativizeFileUrls(JsonNode document) {
     List<String> paths = new ArrayList<>();
     JsonNode _ =

@@ -23,14 +23,16 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// A wheel in canonical form. Its bytes depend only on its files, their executable bits and a
-/// single timestamp. Build-specific details in SBOMs are normalized too.
+/// A wheel that was repacked deterministically. Its bytes depend only on its files, their
+/// executable bits and one fixed timestamp.
+///
+/// SBOM files in the wheel are normalized too, because they contain build times and paths.
 ///
 /// @param changes the differences from the original wheel; empty if both are byte-identical
-public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChange> changes) {
+public record CanonicalWheel(Path file, Digest digest, List<WheelRepackChange> changes) {
 
-  /// Atomically writes the canonical form of a wheel into `folder`, under the same file name. Only
-  /// the current user can read the new file.
+  /// Repacks a wheel deterministically into `folder`, under the same file name. The new file
+  /// appears atomically, and only the current user can read it.
   ///
   /// @param epochSecond the timestamp of every entry; clamped to 1980, the earliest that ZIP
   ///   supports
@@ -38,10 +40,10 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
     return write(wheel, folder, epochSecond, Optional.empty());
   }
 
-  /// Writes the canonical form of a wheel, and sets `buildTag`, if present, in its file name and
-  /// its WHEEL file.
+  /// Repacks a wheel deterministically into `folder`. If `buildTag` is present, it is written into
+  /// both the wheel's file name and `.dist-info/WHEEL`.
   public static CanonicalWheel write(
-      ValidatedWheel wheel, Path folder, long epochSecond, Optional<BuildTag> buildTag) {
+      ValidatedWheel wheel, Path folder, long epochSecond, Optional<WheelBuildTag> buildTag) {
     Path file =
         folder.resolve(buildTag.map(wheel.name()::withBuildTag).orElse(wheel.name()).fileName());
     try {
@@ -63,12 +65,12 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
                         + "\n")
                     .getBytes(UTF_8)));
         replacements.forEach((path, content) -> digests.put(path, Digest.of(content)));
-        byte[] recordContent = RecordFile.renderCanonical(wheel.distInfo(), digests);
+        byte[] recordContent = WheelRecordFile.renderCanonical(wheel.distInfo(), digests);
         CanonicalZipWriter.write(
             tempFile, createZipItems(wheel, replacements, recordContent), epochSecond);
         Digest digest = Digest.ofFile(tempFile);
-        List<CanonicalizationChange> changes =
-            CanonicalizationDiff.between(wheel, tempFile, sboms, recordContent);
+        List<WheelRepackChange> changes =
+            WheelRepackDiff.between(wheel, tempFile, sboms, recordContent);
         Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         return new CanonicalWheel(file, digest, changes);
       } finally {
@@ -79,14 +81,15 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
     }
   }
 
-  /// Returns the entries in canonical order: sorted by name, with `.dist-info` last and RECORD at
-  /// the very end. Drops the signatures of RECORD, because rewriting it invalidates them.
+  /// Returns the ZIP entries sorted by name, with `.dist-info` last and RECORD at the very end.
+  /// Drops `RECORD.jws` and `RECORD.p7s`, because those signatures would not match the rewritten
+  /// RECORD.
   private static List<CanonicalZipWriter.Item> createZipItems(
       ValidatedWheel wheel, Map<String, byte[]> replacements, byte[] recordContent) {
-    Set<String> unhashedPaths = RecordFile.unhashedPaths(wheel.distInfo());
+    Set<String> unhashedPaths = WheelRecordFile.unhashedPaths(wheel.distInfo());
     Comparator<String> order =
         Comparator.comparing((String path) -> path.startsWith(wheel.distInfo() + "/"))
-            .thenComparing(RecordFile.UTF8_ORDER);
+            .thenComparing(WheelRecordFile.UTF8_ORDER);
     List<CanonicalZipWriter.Item> items = new ArrayList<>();
     wheel.members().stream()
         .filter(member -> member.isRegularFile() && !unhashedPaths.contains(member.name()))
@@ -101,14 +104,14 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
         });
     items.add(
         new CanonicalZipWriter.Item(
-            RecordFile.path(wheel.distInfo()), CanonicalZipWriter.Content.of(recordContent)));
+            WheelRecordFile.path(wheel.distInfo()), CanonicalZipWriter.Content.of(recordContent)));
     return items;
   }
 
-  /// Returns the timestamp that a canonical wheel was written with, in epoch seconds, or empty if
-  /// the wheel is not canonical.
+  /// Checks whether [#write] would reproduce this wheel byte for byte. If so, returns the timestamp
+  /// to pass to it, in epoch seconds.
   ///
-  /// @param scratchFolder receives a rewritten copy of the wheel for comparison
+  /// @param scratchFolder receives a repacked copy of the wheel for comparison
   public static Optional<Long> findCanonicalTimestamp(Path file, Path scratchFolder) {
     try {
       long zipTimestamp;
@@ -120,7 +123,8 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
         zipTimestamp = members.getFirst().modifiedTime().toEpochSecond(ZoneOffset.UTC);
       }
       try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-        // ZIP rounds timestamps down to even seconds, but an SBOM has the exact one, so try both.
+        // ZIP rounds timestamps down to even seconds, so the original may be one second later. Try
+        // both, because an SBOM in the wheel contains the exact value.
         for (long timestamp : List.of(zipTimestamp, zipTimestamp + 1)) {
           if (CanonicalSbom.canonicalizeAll(wheel, timestamp).entrySet().stream()
               .allMatch(sbom ->
@@ -133,11 +137,12 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
         return Optional.empty();
       }
     } catch (AsamanException | IOException _) {
-      return Optional.empty(); // asaman never writes an invalid wheel.
+      return Optional.empty(); // An invalid wheel cannot be canonical.
     }
   }
 
-  /// Checks only the ZIP headers, which rules out most wheels without recompressing them.
+  /// Returns true if the ZIP headers look like those from [#write]. This quick check rules out most
+  /// other wheels without recompressing them.
   private static boolean looksCanonical(List<ZipMember> members) {
     return members.stream()
         .allMatch(member ->

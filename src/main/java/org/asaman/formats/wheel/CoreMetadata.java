@@ -14,27 +14,26 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// The fields of METADATA or PKG-INFO that decide what gets installed. The values are normalized.
-/// That is enough for a quick check or a note, but cannot prove two files equivalent, because an
-/// installer may depend on the exact spelling.
+/// The fields of METADATA or PKG-INFO that decide what gets installed, such as `Requires-Dist`.
 ///
-/// pip and uv disagree on where a line ends and where malformed headers end, so every
-/// interpretation is kept.
+/// The values are normalized. Equal values therefore do not prove that two files install the same
+/// way, because an installer may act on the exact spelling.
 ///
-/// @param interpretations the strictest first; a well-formed file has only one
+/// @param interpretations one result for each way to parse the file, strictest first. pip and uv
+///   parse malformed headers differently. A well-formed file has only one result
 public record CoreMetadata(List<Interpretation> interpretations) {
-  /// Matches one line of printable ASCII without backslashes. pip and uv decode other text
-  /// differently: only pip decodes `\x33`, and only uv decodes `=?utf-8?q?3?=`.
+  /// Matches one line of printable ASCII without backslashes. Other values are ambiguous: for
+  /// example, pip decodes the escape `\x33` and uv does not.
   private static final Pattern PLAIN_VALUE_PATTERN = Pattern.compile("[ -\\[\\]-~]*");
 
-  /// Marks a value that is compared verbatim instead of being normalized. With this prefix, it
-  /// cannot parse as a requirement.
+  /// Prepended to a value that pip and uv may read differently. The prefix stops the value from
+  /// parsing as a requirement, so it only ever equals identical text.
   private static final String AMBIGUOUS_PREFIX = "(in an unusual form)";
 
-  /// The normalized field values as one parser reads them.
+  /// The normalized metadata fields, according to one way of parsing the file.
   ///
-  /// @param extras the `Provides-Extra` values that a requirement refers to; they matter because
-  ///   pip ignores undeclared extras
+  /// @param extras the `Provides-Extra` values that some requirement uses. They affect
+  ///   installation, because pip ignores undeclared extras
   public record Interpretation(
       Set<String> names,
       Set<String> requirements,
@@ -92,6 +91,8 @@ public record CoreMetadata(List<Interpretation> interpretations) {
         continue;
       }
       String value = header.value().replaceAll("\r(?=\n|\\z)", "");
+      // A value with `=?` is ambiguous: uv decodes MIME words such as `=?utf-8?q?3?=`, and pip does
+      // not.
       try {
         values.add(
             PLAIN_VALUE_PATTERN.matcher(value).matches() && !value.contains("=?")

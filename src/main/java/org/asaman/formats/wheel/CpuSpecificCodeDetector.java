@@ -9,21 +9,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Detects machine code that was compiled for the CPU of the build machine.
+/// Detects binaries compiled with `-march=native` or `-mtune=native`, which depend on the build
+/// machine's CPU.
 ///
-/// GCC records its flags in the debug information (`DW_AT_producer`). It expands `-march=native`
-/// and `-mtune=native` to the detected CPU, and only then adds the cache sizes. That distinguishes
-/// them from explicit flags such as `-mavx2` or `-march=haswell`, which give the same code on every
-/// machine.
+/// GCC records its flags in the debug information, but replaces `native` with the CPU's name. It
+/// also adds cache size flags, which this class looks for. An explicit, reproducible flag such as
+/// `-march=haswell` adds none.
 final class CpuSpecificCodeDetector {
   private static final byte[] ELF_MAGIC = {0x7f, 'E', 'L', 'F'};
 
-  /// The start of GCC's `DW_AT_producer` string.
+  /// The start of the debug string in which GCC records its version and flags (`DW_AT_producer`).
   private static final byte[] PRODUCER_PREFIX = "GNU ".getBytes(StandardCharsets.US_ASCII);
 
   private static final int MAX_PRODUCER_LENGTH = 8192;
 
-  /// GCC's default `-march` flags. They remain with `-mtune=native`, and do not identify the CPU.
+  /// GCC's default `-march` values. They name no specific CPU, so they are skipped when choosing
+  /// the flag to report.
   private static final Set<String> BASELINE_FLAGS = Set.of("-march=x86-64", "-march=armv8-a");
 
   private static final String CACHE_SIZE_FLAG = " --param=l1-cache-size=";
@@ -32,8 +33,8 @@ final class CpuSpecificCodeDetector {
 
   private CpuSpecificCodeDetector() {}
 
-  /// If an ELF file was compiled for the build machine's CPU, returns the evidence for a message,
-  /// such as `-march=znver3`. Otherwise returns empty.
+  /// Returns the flag that ties an ELF file to the build machine's CPU, such as `-march=znver3`.
+  /// Returns empty if the file shows no sign of `-march=native` or `-mtune=native`.
   static Optional<String> detect(InputStream content) throws IOException {
     if (!isElf(content)) {
       return Optional.empty();

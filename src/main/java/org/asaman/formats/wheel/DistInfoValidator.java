@@ -21,8 +21,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
   /// Matches the line boundaries of Python's `str.splitlines`.
   private static final Pattern LINE_END_PATTERN = Pattern.compile("\\R|[\\x1c-\\x1e]");
 
-  /// Matches all brackets around a section name. Some parsers strip them all, and others only the
-  /// outermost pair.
+  /// Matches all brackets around a section name, because some parsers read `[[console_scripts]]` as
+  /// `[console_scripts]`.
   private static final Pattern SECTION_BRACKETS_PATTERN = Pattern.compile("^\\[+|(?<!\\])\\]+$");
 
   private static final Set<String> SCRIPT_SECTIONS = Set.of("console_scripts", "gui_scripts");
@@ -36,7 +36,7 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
       throw new IllegalArgumentException(
           "Metadata-Version '" + formatVersion + "' is none that is known");
     }
-    // Reject a duplicate field, because an installer might use either value.
+    // This call throws if `Requires-Python` appears twice. An installer might use either value.
     Optional<String> _ = headers.optionalValue("Requires-Python");
     ProjectName project = ProjectName.of(headers.requiredValue("Name"));
     Version version = Version.parse(headers.requiredValue("Version"));
@@ -48,7 +48,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
   boolean checkWheel(String path, byte[] content) {
     PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
     String formatVersion = headers.requiredValue("Wheel-Version");
-    // Older tools may install a wheel with a newer minor version, but not a newer major one.
+    // Accept any 1.x. The wheel specification lets tools install a newer minor version, but not a
+    // newer major one.
     if (!formatVersion.matches("1\\.[0-9]{1,9}")) {
       throw new IllegalArgumentException(
           "Wheel-Version '" + formatVersion + "' is not 1.0 or one that is compatible with it");
@@ -59,15 +60,15 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
           "Root-Is-Purelib is '" + rootIsPurelib + "', neither true nor false");
     }
     SortedSet<WheelTag> tags = parseTags(headers.values("Tag"));
-    Optional<BuildTag> buildTag = headers.optionalValue("Build").map(BuildTag::parse);
+    Optional<WheelBuildTag> buildTag = headers.optionalValue("Build").map(WheelBuildTag::parse);
     checkMatchesFileName(path, "tags", tags, wheelName.tags());
     checkMatchesFileName(
         path, "build number", formatBuildTag(buildTag), formatBuildTag(wheelName.build()));
     return Boolean.parseBoolean(rootIsPurelib);
   }
 
-  /// Parses the `Tag` fields. The specification requires one tag per line, but some backends write
-  /// a compressed tag set.
+  /// Parses the `Tag` fields of WHEEL. The specification requires one tag per line, but some
+  /// backends write a set such as `py2.py3-none-any`.
   private static SortedSet<WheelTag> parseTags(List<String> lines) {
     if (lines.isEmpty()) {
       throw new IllegalArgumentException("the field Tag is missing");
@@ -85,8 +86,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
     return tags;
   }
 
-  private static String formatBuildTag(Optional<BuildTag> buildTag) {
-    return buildTag.map(BuildTag::toString).orElse("none");
+  private static String formatBuildTag(Optional<WheelBuildTag> buildTag) {
+    return buildTag.map(WheelBuildTag::toString).orElse("none");
   }
 
   private void checkMatchesFileName(
@@ -99,8 +100,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
 
   /// Checks that every console or GUI script has a safe file name.
   ///
-  /// Parsers disagree on indented lines and `;` comments. To cover every script that an installer
-  /// might create, any line other than a section header or a `#` comment counts as an entry.
+  /// Indented lines and `;` comments are checked too, because some installers treat them as
+  /// scripts.
   void checkEntryPoints(String path, byte[] content) {
     boolean inScriptSection = false;
     for (String rawLine : LINE_END_PATTERN.split(new String(content, StandardCharsets.UTF_8))) {

@@ -71,8 +71,8 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
         .flatMap(group -> toLines(group, groups.table(group).toStringMap()));
   }
 
-  /// Replaces the Python minor version at the end of a script name with a newline as a placeholder,
-  /// so that the lines for `pip3.12` and `pip3.13` are equal.
+  /// Masks the Python minor version in a script name, so that the entry points `pip3.12` and
+  /// `pip3.13` compare equal. The placeholder is a newline.
   public static String maskPythonMinorVersion(String line) {
     return line.replaceFirst(
         "^(\\[(?:console|gui)_scripts] [^=]*[^=\\d.]3\\.)\\d{1,2}(?= = )", "$1\n");

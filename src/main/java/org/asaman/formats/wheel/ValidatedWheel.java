@@ -46,14 +46,14 @@ public final class ValidatedWheel implements AutoCloseable {
 
   private static final Pattern NATIVE_SUFFIX_PATTERN = Pattern.compile("\\.(?:so|pyd|dylib|dll)$");
 
-  /// METADATA includes the whole README, but no legitimate file comes near this limit.
+  /// The size limit for METADATA. It is generous, because METADATA includes the whole README.
   private static final int MAX_METADATA_BYTES = 16 << 20;
 
-  /// RECORD needs a higher limit, because it has a line for each file.
+  /// The size limit for RECORD, which can be large because it has a line for each file.
   private static final int MAX_RECORD_BYTES = 64 << 20;
 
-  /// Added to RECORD's line limit, so that even a small wheel gets specific errors for surplus
-  /// lines.
+  /// How many surplus lines RECORD may have before parsing stops. This lets a small wheel get an
+  /// error for each bad line, instead of just "too many lines".
   private static final int EXTRA_RECORD_LINES = 1000;
 
   /// Matches a hash in RECORD. MD5 and SHA-1 are rejected as insecure.
@@ -68,7 +68,7 @@ public final class ValidatedWheel implements AutoCloseable {
   private final WheelErrorCollector errors;
   private final String distInfo;
   private final Map<String, ZipMember> membersByPath;
-  private final SortedMap<String, Digest> files = new TreeMap<>(RecordFile.UTF8_ORDER);
+  private final SortedMap<String, Digest> files = new TreeMap<>(WheelRecordFile.UTF8_ORDER);
   private final Set<String> elfFiles = new HashSet<>();
   private final Map<String, byte[]> contentCache = new HashMap<>();
   private long freeCacheBytes;
@@ -94,13 +94,14 @@ public final class ValidatedWheel implements AutoCloseable {
     return open(file, parseName(file), limits);
   }
 
-  /// Opens and validates a wheel whose file on disk is not named `name`.
+  /// Opens and validates a wheel that is stored under another file name, as in a cache. `name` is
+  /// its original `.whl` name.
   public static ValidatedWheel open(Path file, WheelName name, ArchiveLimits limits) {
     return open(file, name, limits, 0);
   }
 
-  /// Opens and validates a wheel that is about to be read again. Files that fit in a memory cache
-  /// are decompressed only once.
+  /// Opens and validates a wheel that the caller will repack. Keeps small files in memory, so that
+  /// repacking need not decompress them again.
   public static ValidatedWheel openToRewrite(Path file, ArchiveLimits limits) {
     return open(file, parseName(file), limits, MAX_CACHED_BYTES);
   }
@@ -145,7 +146,7 @@ public final class ValidatedWheel implements AutoCloseable {
     membersByPath.forEach(
         (path, member) -> files.put(path, read(member, in -> scanMember(member, in))));
     checkRequiredFile(
-        RecordFile.path(distInfo), MAX_RECORD_BYTES, (_, content) -> checkRecord(content));
+        WheelRecordFile.path(distInfo), MAX_RECORD_BYTES, (_, content) -> checkRecord(content));
   }
 
   /// Passes a file to `validator`. Records an error if the file is missing, too large or malformed.
@@ -173,10 +174,10 @@ public final class ValidatedWheel implements AutoCloseable {
 
   /// Checks that RECORD lists exactly the files of the wheel, each with the correct hash and size.
   private void checkRecord(byte[] content) {
-    Set<String> unhashedPaths = RecordFile.unhashedPaths(distInfo);
+    Set<String> unhashedPaths = WheelRecordFile.unhashedPaths(distInfo);
     Set<String> listedPaths = new HashSet<>();
-    for (RecordFile.Entry entry :
-        RecordFile.parse(content, 2 * files.size() + EXTRA_RECORD_LINES)) {
+    for (WheelRecordFile.Entry entry :
+        WheelRecordFile.parse(content, 2 * files.size() + EXTRA_RECORD_LINES)) {
       String path = entry.path();
       if (!listedPaths.add(path)) {
         addRecordError(entry, "lists '" + path + "' a second time");
@@ -189,7 +190,7 @@ public final class ValidatedWheel implements AutoCloseable {
       }
     }
     for (String path : files.keySet()) {
-      boolean isSignature = unhashedPaths.contains(path) && !path.equals(RecordFile.path(distInfo));
+      boolean isSignature = unhashedPaths.contains(path) && !path.equals(WheelRecordFile.path(distInfo));
       errors.addIf(!isSignature && !listedPaths.contains(path), path, "is not listed in RECORD");
     }
   }
@@ -201,7 +202,7 @@ public final class ValidatedWheel implements AutoCloseable {
     return hasParentSegment || isAbsolute ? "lies outside the wheel" : "is not a file of the wheel";
   }
 
-  private void checkHashAndSize(RecordFile.Entry entry) {
+  private void checkHashAndSize(WheelRecordFile.Entry entry) {
     Matcher hashMatcher = HASH_PATTERN.matcher(entry.hash());
     long size = Objects.requireNonNull(files.get(entry.path())).size();
     if (entry.hash().isEmpty()) {
@@ -210,7 +211,7 @@ public final class ValidatedWheel implements AutoCloseable {
       addRecordError(entry, "'" + entry.hash() + "' is not a hash by sha256, sha384 or sha512");
     } else if (!hashMatcher
         .group(2)
-        .equals(RecordFile.encodeHash(computeHash(entry.path(), hashMatcher.group(1))))) {
+        .equals(WheelRecordFile.encodeHash(computeHash(entry.path(), hashMatcher.group(1))))) {
       errors.add(entry.path(), "its content does not have the hash that RECORD gives");
     } else if (!entry.size().isEmpty() && Long.parseLong(entry.size()) != size) {
       errors.add(entry.path(), "is of " + size + " bytes, but RECORD says " + entry.size());
@@ -228,8 +229,8 @@ public final class ValidatedWheel implements AutoCloseable {
     return digest.digest();
   }
 
-  private void addRecordError(RecordFile.Entry entry, String message) {
-    errors.add(RecordFile.path(distInfo), "line " + entry.line() + " " + message);
+  private void addRecordError(WheelRecordFile.Entry entry, String message) {
+    errors.add(WheelRecordFile.path(distInfo), "line " + entry.line() + " " + message);
   }
 
   public Path file() {
@@ -345,12 +346,12 @@ public final class ValidatedWheel implements AutoCloseable {
   public byte[] installedRecord(Map<String, Digest> installerFiles) {
     SortedMap<String, Digest> installedFiles = new TreeMap<>(files);
     installedFiles.putAll(installerFiles);
-    return RecordFile.renderCanonical(distInfo, installedFiles);
+    return WheelRecordFile.renderCanonical(distInfo, installedFiles);
   }
 
-  /// Returns the content of a file in `.dist-info`, or an empty array if it is missing. Meant for
-  /// METADATA, WHEEL and `entry_points.txt`, whose sizes were validated: other files may be
-  /// truncated.
+  /// Returns the content of a file in `.dist-info`, or an empty array if it is missing. Use it only
+  /// for METADATA, WHEEL and `entry_points.txt`. Other files have no size check, and would be cut
+  /// off at 16 MiB.
   public byte[] readDistInfoFile(String fileName) {
     ZipMember member = membersByPath.get(distInfo + "/" + fileName);
     return member == null ? new byte[0] : read(member, in -> in.readNBytes(MAX_METADATA_BYTES));

@@ -19,8 +19,8 @@ record WheelLayoutValidator(
   private static final Set<String> SCHEME_KEYS =
       Set.of("purelib", "platlib", "scripts", "headers", "data");
 
-  /// Adds layout errors to `errors`, and returns the name of the `.dist-info` folder. Throws at
-  /// once unless there is exactly one, because all further checks need it.
+  /// Adds layout errors to `errors`, and returns the name of the `.dist-info` folder. Throws
+  /// immediately if the wheel has no such folder or several, because the other checks depend on it.
   String validate() {
     Set<String> distInfoFolders = new TreeSet<>();
     for (ZipMember member : members) {

@@ -21,8 +21,8 @@ public final class WheelMetadataReader {
   private static final int MAX_METADATA_BYTES = 16 << 20;
   private static final int MAX_RECORD_ROWS = 1_000_000;
 
-  /// Matches characters that installers parse differently in RECORD. pip ends a row at some of
-  /// them, even inside quotes, and uv treats a quote as an escape character.
+  /// Matches characters that pip and uv parse differently in RECORD. pip treats some control
+  /// characters as line breaks, even inside quotes. uv treats `"` as an escape character.
   private static final Pattern AMBIGUOUS_CHARACTER_PATTERN =
       Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\"]");
 
@@ -70,7 +70,7 @@ public final class WheelMetadataReader {
   /// differently.
   public static Optional<List<String>> parseRecordPaths(byte[] record) {
     String csv = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
-    return ExceptionTranslator.tryParse(() -> RecordCsv.parse(csv, MAX_RECORD_ROWS))
+    return ExceptionTranslator.tryParse(() -> WheelRecordCsv.parse(csv, MAX_RECORD_ROWS))
         .filter(rows ->
             rows.stream()
                 .flatMap(List::stream)

@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.Version;
 public record WheelName(
     ProjectName name,
     Version version,
-    Optional<BuildTag> build,
+    Optional<WheelBuildTag> build,
     SortedSet<WheelTag> tags,
     String fileName) {
 
@@ -50,7 +50,7 @@ public record WheelName(
     return new WheelName(
         ProjectName.of(parts.getFirst()),
         Version.parse(parts.get(1)),
-        parts.size() == 6 ? Optional.of(BuildTag.parse(parts.get(2))) : Optional.empty(),
+        parts.size() == 6 ? Optional.of(WheelBuildTag.parse(parts.get(2))) : Optional.empty(),
         WheelTag.parseSet(String.join("-", parts.subList(tagsStart, parts.size()))),
         fileName);
   }
@@ -59,18 +59,19 @@ public record WheelName(
     return parse(String.valueOf(wheel.getFileName()));
   }
 
-  /// Returns the file name that indexes expect, with the project name in lower case with
-  /// underscores, and a normalized version.
+  /// Returns the normalized file name that package indexes expect. For example, `My.Pkg-1.0RC1-...`
+  /// becomes `my_pkg-1.0rc1-...`.
   public WheelName normalized() {
     return parse(name.value().replace('-', '_') + "-" + version + "-" + fileName.split("-", 3)[2]);
   }
 
-  /// Returns true if the build tag has the form that `build-tag = "auto"` generates.
+  /// Returns true if the build tag ends in a hash, as in `0X3f9a1c2b7d4e`. The setting `build-tag =
+  /// "auto"` generates such tags.
   public boolean hasAutoBuildTag() {
-    return build.filter(BuildTag::isAutomatic).isPresent();
+    return build.filter(WheelBuildTag::isAutomatic).isPresent();
   }
 
-  public WheelName withBuildTag(BuildTag buildTag) {
+  public WheelName withBuildTag(WheelBuildTag buildTag) {
     List<String> parts = new ArrayList<>(List.of(fileName.split("-", -1)));
     parts.subList(2, parts.size() - 3).clear();
     parts.add(2, buildTag.toString());

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 public record WheelTag(String interpreter, String abi, String platform)
     implements Comparable<WheelTag> {
 
-  /// Limits the Cartesian product that a compressed tag set expands to. No legitimate set comes
-  /// near it.
+  /// The most tags that a set such as `py2.py3-none-any` may expand to. Only a malicious wheel
+  /// comes near this limit.
   static final long MAX_TAGS = 10_000;
 
   public WheelTag {

@@ -15,13 +15,13 @@ import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.InTotoStatement;
-import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.AttestationRejectedException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.sbom.SbomComponent;
-import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.NativeLibraryProject;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
@@ -139,7 +139,7 @@ public record BuildTools(
                   files.isArray(),
                   List.of(),
                   List.of()));
-    } catch (RejectedStatementException _) {
+    } catch (AttestationRejectedException _) {
       return EvidenceFolder.isStatement(fileName)
           ? Optional.of(unknown(fileName, "", Optional.empty()))
           : Optional.empty();
@@ -194,7 +194,7 @@ public record BuildTools(
   private static boolean hasName(String purl, String name, Requirement wanted) {
     return purl.matches("pkg:(pypi|cargo)/.*")
         ? ProjectName.normalize(name).equals(wanted.name().value())
-        : UpstreamProject.matchesPackage(wanted.name(), name);
+        : NativeLibraryProject.matchesPackage(wanted.name(), name);
   }
 
   /// A version that cannot be compared may be meant.

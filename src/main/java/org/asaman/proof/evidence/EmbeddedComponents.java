@@ -28,7 +28,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.sbom.SbomComponent;
-import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.NativeLibraryProject;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.compare.MachineCode;
@@ -182,7 +182,7 @@ final class EmbeddedComponents {
             .map(pin -> component.withHash("SHA-256", pin.content().hash()))
             .orElse(component);
 
-    return UpstreamProject.findByName(component.name())
+    return NativeLibraryProject.findByName(component.name())
         .filter(_ -> component.lacksCpe())
         .map(pinned::withUpstream)
         .orElse(pinned);
@@ -243,7 +243,7 @@ final class EmbeddedComponents {
         ExceptionTranslator.tryParse(() -> ProjectName.of(file.library().name()))
             .flatMap(name ->
                 declared.stream()
-                    .filter(library -> UpstreamProject.matchesPackage(name, library.name()))
+                    .filter(library -> NativeLibraryProject.matchesPackage(name, library.name()))
                     .findFirst());
     if (known.isPresent()) {
       occurrences.add(new Occurrence(known.get(), file.path(), file.sha256()));
@@ -285,8 +285,8 @@ final class EmbeddedComponents {
     List<SbomComponent> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
-        UpstreamProject.findByLibrary(stem)
-            .map(UpstreamProject::name)
+        NativeLibraryProject.findByLibrary(stem)
+            .map(NativeLibraryProject::name)
             .orElse(PrintableText.escape(stem));
     SbomComponent library =
         graft

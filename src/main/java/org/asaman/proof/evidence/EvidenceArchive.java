@@ -20,7 +20,7 @@ import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// One file with all that somebody else needs to check the wheels of an application: a bill of
 /// materials, statements on each wheel, and the source distributions.
@@ -99,7 +99,7 @@ public final class EvidenceArchive {
               .text(author.version(), Optional.of(author.time())));
       add(
           "README.txt",
-          Resource.text("proof/evidence/readme.txt")
+          ClasspathResources.text("proof/evidence/readme.txt")
               .formatted(
                   results.stream().map(line -> "    " + line).collect(Collectors.joining("\n")),
                   author.key().isPresent()

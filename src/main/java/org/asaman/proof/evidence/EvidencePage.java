@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.formats.evidence.InTotoStatement;
-import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.AttestationRejectedException;
 import org.asaman.formats.evidence.VerifyingKey;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.databind.JsonNode;
 
 /// The page of a folder of evidence: what is there, how to use it with asaman, and the commands
@@ -43,7 +43,7 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
                 .filter(name -> name.endsWith(InTotoStatement.SUFFIX))
                 .map(this::check)
                 .collect(Collectors.joining());
-    return Resource.text("proof/evidence/evidence.html")
+    return ClasspathResources.text("proof/evidence/evidence.html")
         .formatted(
             escaped(title),
             PageStyle.css(),
@@ -75,7 +75,7 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
                   : "How the wheel was rebuilt. Result: <b>" + escaped(result) + "</b>")
           + (repository.isEmpty() ? "" : ". Repository: <b>" + escaped(repository) + "</b>")
           + (isOwn(name) ? "" : " (signed by another builder)");
-    } catch (IOException | RejectedStatementException _) {
+    } catch (IOException | AttestationRejectedException _) {
       return "<br>cannot be read";
     }
   }

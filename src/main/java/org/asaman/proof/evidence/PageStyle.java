@@ -1,12 +1,12 @@
 package org.asaman.proof.evidence;
 
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// The colours, type and header that reports, the server and evidence pages share.
 public final class PageStyle {
   private PageStyle() {}
 
   public static String css() {
-    return Resource.text("proof/evidence/base.css");
+    return ClasspathResources.text("proof/evidence/base.css");
   }
 }

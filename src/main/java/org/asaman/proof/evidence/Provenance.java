@@ -1,7 +1,7 @@
 package org.asaman.proof.evidence;
 
 import static org.asaman.formats.evidence.InTotoStatement.stringAt;
-import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
+import static org.asaman.formats.evidence.AttestationRejectionReason.rejectUnless;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -13,8 +13,8 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.OssRebuildAttestation;
-import org.asaman.formats.evidence.RejectedStatementException;
-import org.asaman.formats.evidence.StatementRejection;
+import org.asaman.formats.evidence.AttestationRejectedException;
+import org.asaman.formats.evidence.AttestationRejectionReason;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.model.Cause;
@@ -252,25 +252,25 @@ public record Provenance(
 
   /// Reads what a builder signed.
   static Provenance read(byte[] content, VerifyingKey key, Kind kind)
-      throws RejectedStatementException {
+      throws AttestationRejectedException {
     InTotoStatement statement = InTotoStatement.readVerified(content, key);
-    rejectUnless(statement.predicateType().equals(TYPE), StatementRejection.PREDICATE);
+    rejectUnless(statement.predicateType().equals(TYPE), AttestationRejectionReason.PREDICATE);
     JsonNode predicate = statement.predicate();
     rejectUnless(
         stringAt(predicate, "/buildDefinition/buildType").equals(kind.type()),
-        StatementRejection.BUILD_TYPE);
+        AttestationRejectionReason.BUILD_TYPE);
     rejectUnless(
         stringAt(predicate, "/runDetails/builder/id").equals(Author.id(key)),
-        StatementRejection.BUILDER);
+        AttestationRejectionReason.BUILDER);
     rejectUnless(
         predicate
             .at("/buildDefinition/resolvedDependencies")
             .valueStream()
             .filter(file -> stringAt(file, "/name").equals(ACTION))
             .anyMatch(file -> isSha256(stringAt(file, "/digest/sha256"))),
-        StatementRejection.ACTION);
+        AttestationRejectionReason.ACTION);
     String source = stringAt(predicate, "/buildDefinition/externalParameters/source/digest/sha256");
-    rejectUnless(isSha256(source), StatementRejection.SOURCE);
+    rejectUnless(isSha256(source), AttestationRejectionReason.SOURCE);
     return new Provenance(
         statement.fileName(),
         statement.sha256(),
@@ -285,7 +285,7 @@ public record Provenance(
 
   /// Reads what OSS Rebuild signed.
   static Provenance ofOssRebuild(byte[] content, VerifyingKey key)
-      throws RejectedStatementException {
+      throws AttestationRejectedException {
     OssRebuildAttestation said = OssRebuildAttestation.readVerified(content, key);
     return new Provenance(
         said.fileName(),
@@ -311,20 +311,20 @@ public record Provenance(
     return text.matches("[0-9a-f]{64}");
   }
 
-  private static Instant time(String text) throws RejectedStatementException {
+  private static Instant time(String text) throws AttestationRejectedException {
     try {
       return Instant.parse(text);
     } catch (DateTimeParseException _) {
-      throw new RejectedStatementException(StatementRejection.TIME);
+      throw new AttestationRejectedException(AttestationRejectionReason.TIME);
     }
   }
 
-  private static Published published(JsonNode byproducts) throws RejectedStatementException {
-    rejectUnless(byproducts.isArray() && byproducts.size() == 1, StatementRejection.RESULT);
+  private static Published published(JsonNode byproducts) throws AttestationRejectedException {
+    rejectUnless(byproducts.isArray() && byproducts.size() == 1, AttestationRejectionReason.RESULT);
     JsonNode file = byproducts.path(0);
     Optional<Result> result = result(stringAt(file, "/annotations/result"));
     String sha256 = stringAt(file, "/digest/sha256");
-    rejectUnless(result.isPresent() && isSha256(sha256), StatementRejection.RESULT);
+    rejectUnless(result.isPresent() && isSha256(sha256), AttestationRejectionReason.RESULT);
     return new Published(
         stringAt(file, "/name"),
         sha256,

@@ -1,6 +1,6 @@
 package org.asaman.proof.evidence;
 
-import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
+import static org.asaman.formats.evidence.AttestationRejectionReason.rejectUnless;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.OssRebuildAttestation;
-import org.asaman.formats.evidence.RejectedStatementException;
-import org.asaman.formats.evidence.StatementRejection;
+import org.asaman.formats.evidence.AttestationRejectedException;
+import org.asaman.formats.evidence.AttestationRejectionReason;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -141,7 +141,7 @@ public record Witnesses(
   /// The latest statement that counts, of any key of the builder; else what is wrong with the last.
   private Vote vote(TrustedBuildersConfig.TrustedBuilder builder, Question question) {
     String name = builder.name();
-    Optional<RejectedStatementException> refusal = Optional.empty();
+    Optional<AttestationRejectedException> refusal = Optional.empty();
     Optional<Vote> latest = Optional.empty();
     Instant time = Instant.MIN;
     for (VerifyingKey key : builder.keys()) {
@@ -172,7 +172,7 @@ public record Witnesses(
             latest = Optional.of(vote);
           }
         }
-      } catch (RejectedStatementException e) {
+      } catch (AttestationRejectedException e) {
         refusal = Optional.of(e);
       } catch (AsamanException e) {
         if (silent.add(name)) {
@@ -222,12 +222,12 @@ public record Witnesses(
   /// What a statement says of the wheel, once every field is found to be about it.
   private Vote judged(
       TrustedBuildersConfig.TrustedBuilder builder, Provenance said, Question asked, Votes.File statement)
-      throws RejectedStatementException {
-    rejectUnless(builder.isTrustedAt(said.time()), StatementRejection.NOT_VALID_THEN);
+      throws AttestationRejectedException {
+    rejectUnless(builder.isTrustedAt(said.time()), AttestationRejectionReason.NOT_VALID_THEN);
     rejectUnless(
-        said.source().orElse(asked.source()).equals(asked.source()), StatementRejection.SOURCE);
+        said.source().orElse(asked.source()).equals(asked.source()), AttestationRejectionReason.SOURCE);
     String file = said.published().map(Provenance.Published::file).orElse(said.file());
-    rejectUnless(file.equals(asked.wheel().fileName()), StatementRejection.OTHER_FILE);
+    rejectUnless(file.equals(asked.wheel().fileName()), AttestationRejectionReason.OTHER_FILE);
     Result result = Result.MATCH;
     String what = "";
     boolean noted = false;
@@ -235,7 +235,7 @@ public record Witnesses(
     Optional<Votes.File> other = Optional.empty();
     if (said.published().isPresent()) {
       Provenance.Published published = said.published().get();
-      rejectUnless(published.sha256().equals(asked.sha256()), StatementRejection.OTHER_CONTENT);
+      rejectUnless(published.sha256().equals(asked.sha256()), AttestationRejectionReason.OTHER_CONTENT);
       Result signed =
           strictness.result(
               published.lenient().orElse(published.result()), published.lenient().isPresent());
@@ -244,7 +244,7 @@ public record Witnesses(
           signed.isAsGoodAs(Result.COMPILED)
               && (signed != Result.MATCH
                   || (strictness == Strictness.STRICT && !said.isPlainRebuild()));
-      rejectUnless(!byRules || strictness.trusts(published.rules()), StatementRejection.OLD_RULES);
+      rejectUnless(!byRules || strictness.trusts(published.rules()), AttestationRejectionReason.OLD_RULES);
       noted =
           signed != published.result()
               || (byRules && !Strictness.NOTES_FAIL.trusts(published.rules()));
@@ -270,10 +270,10 @@ public record Witnesses(
                   expected.findMismatches(inputs).isEmpty()
                       && expected.findOverriddenSettings(inputs).isEmpty())
               .isPresent(),
-          StatementRejection.SETTINGS);
+          AttestationRejectionReason.SETTINGS);
       rejectUnless(
           said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(),
-          StatementRejection.RECORD_ALONE);
+          AttestationRejectionReason.RECORD_ALONE);
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(

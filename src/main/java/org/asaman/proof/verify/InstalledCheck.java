@@ -17,7 +17,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.proof.check.installed.BasePython;
 import org.asaman.proof.check.installed.EnvironmentComparison;
 import org.asaman.proof.check.installed.HashedWheel;
@@ -177,7 +177,7 @@ record InstalledCheck(
             one.rule() == Rule.INSTALLED_REMOVED
                 || (installed.get().contains(one.member())
                     && (Finding.isInfo(one.member())
-                        || WheelContents.isExtensionModule(one.member())
+                        || NormalizedWheelFileList.isExtensionModule(one.member())
                         || BundledLibrary.fromPath(one.member()).isPresent()));
     if (changes.stream().noneMatch(ofBuild)) {
       return changed(wheel, changes);

@@ -17,7 +17,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.EnvironmentComparison;
 import org.asaman.proof.check.installed.LockedPackages;
@@ -214,12 +214,12 @@ final class OwnWheelsCheck {
 
   /// Whether the installer wrote modules for a release that the wheel lacks.
   private boolean hasMore(Release release, Path wheel) {
-    WheelContents installed =
-        WheelContents.of(
+    NormalizedWheelFileList installed =
+        NormalizedWheelFileList.of(
             environment.asInstalled(release).orElse(Set.of()).stream()
                 .filter(path -> !path.startsWith("../"))
                 .toList());
-    return !WheelContents.of(ZipArchive.listFileNames(wheel).orElse(List.of()))
+    return !NormalizedWheelFileList.of(ZipArchive.listFileNames(wheel).orElse(List.of()))
         .findMissingPaths(installed)
         .isEmpty();
   }

@@ -20,7 +20,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
@@ -29,7 +29,7 @@ import org.asaman.sync.read.WheelFile;
 final class BuildAnnouncer implements ProgressListener {
   /// The projects that take long, some with their minutes of processor time.
   private static final Map<ProjectName, Optional<Duration>> KNOWN_AS_LONG =
-      Resource.lines("sync/build/long-builds.txt")
+      ClasspathResources.lines("sync/build/long-builds.txt")
           .map(line -> line.split(" ", 2))
           .collect(
               Collectors.toMap(

@@ -14,7 +14,7 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.PythonFinder;
@@ -62,7 +62,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
       return Optional.empty();
     }
     return ZipArchive.listFileNames(wheel.file()).orElse(List.of()).stream()
-        .filter(WheelContents::needsPython315)
+        .filter(NormalizedWheelFileList::needsPython315)
         .findFirst()
         .map(path ->
             new PackageBuildOutcome.Failed(

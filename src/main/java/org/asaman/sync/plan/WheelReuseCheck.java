@@ -18,7 +18,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.BuildTag;
+import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
@@ -79,7 +79,7 @@ public final class WheelReuseCheck {
     WheelName name = wheel.name();
     if (autoBuildTag && !name.hasAutoBuildTag()) {
       // A sync adds the missing tag to the existing wheel, which needs no build.
-      name = name.withBuildTag(BuildTag.automatic(name, wheel.digest()));
+      name = name.withBuildTag(WheelBuildTag.automatic(name, wheel.digest()));
     }
     if (name.hasAutoBuildTag() != autoBuildTag) {
       return Optional.empty();

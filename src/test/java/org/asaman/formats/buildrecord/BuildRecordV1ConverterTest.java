@@ -22,7 +22,7 @@ class BuildRecordV1ConverterTest {
   }
 
   @Test
-  void convertsNativeBuildFields(@TempDir Path folder) throws IOException {
+  void convertsCompilerCargoAndAuditwheelFields(@TempDir Path folder) throws IOException {
     String nativeFields =
         """
         {"network": true, "toolchain": ["packages: gcc 12", "packages: gcc-doc "],

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests statements in the format that OSS Rebuild documents, signed with a test key.
+/// Tests the parsing of attestations from Google's OSS Rebuild service. The samples follow its
+/// documentation, and are signed with a test key.
 final class OssRebuildAttestationTest {
   private static final SigningKey KEY = SigningKey.generate();
   private static final String PUBLISHED_SHA256 = "1".repeat(64);
@@ -84,7 +85,7 @@ final class OssRebuildAttestationTest {
   }
 
   private static OssRebuildAttestation signAndRead(String... statements)
-      throws RejectedStatementException {
+      throws AttestationRejectedException {
     String bundle =
         String.join(
             "", List.of(statements).stream().map(OssRebuildAttestationTest::signEnvelope).toList());
@@ -93,7 +94,7 @@ final class OssRebuildAttestationTest {
   }
 
   @Test
-  void reportsRebuildWithOtherHashAsNotIdentical() throws RejectedStatementException {
+  void reportsRebuildWithDifferentHashAsNotIdentical() throws AttestationRejectedException {
     OssRebuildAttestation attestation =
         signAndRead(
             render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"),
@@ -108,7 +109,7 @@ final class OssRebuildAttestationTest {
   }
 
   @Test
-  void reportsRebuildWithSameHashAsIdentical() throws RejectedStatementException {
+  void reportsRebuildWithSameHashAsIdentical() throws AttestationRejectedException {
     assertThat(
             signAndRead(
                     render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"),
@@ -126,44 +127,45 @@ final class OssRebuildAttestationTest {
     "Statement/v1, Statement/v0.1, STATEMENT",
     "REBUILT, 3333333333333333333333333333333333333333333333333333333333333333, RESULT"
   })
-  void rejectsMismatchedBuildStatement(
-      String oldText, String replacement, StatementRejection expectedReason) {
+  void rejectsWrongArtifactBuilderOrFormat(
+      String oldText, String replacement, AttestationRejectionReason expectedReason) {
     String build = render(BUILD_TEMPLATE.replace(oldText, replacement), REBUILT_SHA256, "{}");
-    assertThatExceptionOfType(RejectedStatementException.class)
+    assertThatExceptionOfType(AttestationRejectedException.class)
         .isThrownBy(() -> signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"), build))
         .satisfies(e -> assertThat(e.reason()).isEqualTo(expectedReason));
   }
 
-  /// A custom stabilizer can exclude whole files from OSS Rebuild's comparison.
+  /// OSS Rebuild's `custom_stabilizers` are per-package rules for ignoring differences. They can
+  /// hide whole files from the comparison, so such an attestation is not trusted.
   @Test
-  void rejectsCustomStabilizers() {
+  void rejectsRebuildComparedWithCustomIgnoreRules() {
     String buildFixJson = "{\"custom_stabilizers\": [{\"reason\": \"x\"}]}";
-    assertThatExceptionOfType(RejectedStatementException.class)
+    assertThatExceptionOfType(AttestationRejectedException.class)
         .isThrownBy(() ->
             signAndRead(
                 render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"),
                 render(BUILD_TEMPLATE, REBUILT_SHA256, buildFixJson)))
-        .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.LEFT_OUT));
+        .satisfies(e -> assertThat(e.reason()).isEqualTo(AttestationRejectionReason.LEFT_OUT));
   }
 
   @Test
-  void rejectsMissingBuildStatement() {
-    assertThatExceptionOfType(RejectedStatementException.class)
+  void rejectsAttestationWithoutBuildProvenance() {
+    assertThatExceptionOfType(AttestationRejectedException.class)
         .isThrownBy(() -> signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}")));
   }
 
   @Test
   void rejectsSignatureFromAnotherKey() {
     String envelope = signEnvelope(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"));
-    assertThatExceptionOfType(RejectedStatementException.class)
+    assertThatExceptionOfType(AttestationRejectedException.class)
         .isThrownBy(() ->
             OssRebuildAttestation.readVerified(
                 envelope.getBytes(StandardCharsets.UTF_8), SigningKey.generate().verifyingKey()))
-        .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.BAD_SIGNATURE));
+        .satisfies(e -> assertThat(e.reason()).isEqualTo(AttestationRejectionReason.BAD_SIGNATURE));
   }
 
   @Test
-  void acceptsLegacyPayloadTypeButRejectsTamperedType() throws RejectedStatementException {
+  void acceptsOldPayloadTypeUnlessEditedAfterSigning() throws AttestationRejectedException {
     String legacyType = "https://in-toto.io/Statement/v1";
     String bundle =
         signEnvelope(render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"), legacyType)
@@ -174,8 +176,8 @@ final class OssRebuildAttestationTest {
         .isTrue();
     byte[] tamperedBundle =
         bundle.replace(legacyType, "application/vnd.in-toto+json").getBytes(UTF_8);
-    assertThatExceptionOfType(RejectedStatementException.class)
+    assertThatExceptionOfType(AttestationRejectedException.class)
         .isThrownBy(() -> OssRebuildAttestation.readVerified(tamperedBundle, KEY.verifyingKey()))
-        .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.BAD_SIGNATURE));
+        .satisfies(e -> assertThat(e.reason()).isEqualTo(AttestationRejectionReason.BAD_SIGNATURE));
   }
 }

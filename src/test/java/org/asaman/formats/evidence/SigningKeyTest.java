@@ -74,7 +74,7 @@ final class SigningKeyTest {
   }
 
   @Test
-  void rejectsNonAsciiPassphraseAndTruncatedKey() throws IOException {
+  void rejectsInvalidPassphraseOrKeyFile() throws IOException {
     SigningKey key = SigningKey.generate();
     assertThatExceptionOfType(AsamanException.class)
         .isThrownBy(() -> key.toPem("Käse".toCharArray()))

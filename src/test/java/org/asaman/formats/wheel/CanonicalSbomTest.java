@@ -64,7 +64,7 @@ final class CanonicalSbomTest {
   }
 
   @Test
-  void normalizesSerialTimestampAndBuildFolder() {
+  void normalizesSerialNumberTimestampAndBuildPath() {
     String otherSbom =
         cycloneDx("00000000-3899-4c2c-9b68-41cf6dbebff0", "2027-01-01T00:00:00Z", "/home/me/src");
     assertThat(canonicalText(SAMPLE_SBOM)).isEqualTo(canonicalText(otherSbom));
@@ -74,7 +74,7 @@ final class CanonicalSbomTest {
   }
 
   @Test
-  void keepsBomRefsConsistent() {
+  void rewritesPathsConsistentlyInCrossReferences() {
     assertThat(canonicalText(SAMPLE_SBOM))
         .contains("\"timestamp\":\"2011-06-29T20:23:37Z\"")
         .contains("\"bom-ref\":\"path+file:.#demo@1.0\"")
@@ -98,7 +98,7 @@ final class CanonicalSbomTest {
   }
 
   @Test
-  void isIdempotent() {
+  void canonicalizingTwiceChangesNothing() {
     assertThat(canonicalize(canonicalText(SAMPLE_SBOM)).changes()).isEmpty();
     String sbomWithNestedUrls =
         SAMPLE_SBOM.replace("/tmp/pip-x/demo/crates", "/file:///x//file:///");
@@ -159,13 +159,13 @@ final class CanonicalSbomTest {
     assertThat(secondPass.changes()).isEmpty();
     assertThat(wheel.changes())
         .contains(
-            new CanonicalizationChange(
+            new WheelRepackChange(
                 "sbom",
                 "wrote the SBOM "
                     + SBOM_PATH
                     + " canonically: its time, paths of the build, its serial number, order and"
                     + " white space"),
-            new CanonicalizationChange(
+            new WheelRepackChange(
                 "record", "rewrote RECORD: lines sorted, hashes of rewritten files"));
     try (ValidatedWheel writtenWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       ZipMember member =

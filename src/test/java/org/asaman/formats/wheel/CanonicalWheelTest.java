@@ -75,7 +75,7 @@ class CanonicalWheelTest {
 
   @ParameterizedTest
   @EnumSource
-  void writesSameBytesWithEveryPathStyle(PathStyle style) throws IOException {
+  void writesSameBytesOnUnixAndWindowsFileSystems(PathStyle style) throws IOException {
     Path styledFolder = style.newFolder();
     CanonicalWheel wheel;
     try (ValidatedWheel validatedWheel =
@@ -111,7 +111,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void regeneratesSortedRecord() throws IOException {
+  void rewritesRecordFileSortedByPath() throws IOException {
     CanonicalWheel wheel = canonicalize(new TestWheelBuilder().file("demo/a,b.txt", "x"));
 
     try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
@@ -129,11 +129,11 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void writesSameBytesWithAndWithoutContentCache() {
+  void cachingFilesInMemoryDoesNotChangeOutput() {
     TestWheelBuilder builder =
         complexWheel().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
     for (int i = 0; i < 4; i++) {
-      byte[] content = new byte[3 << 20]; // Only two of these fit in the cache.
+      byte[] content = new byte[3 << 20]; // Only two such files fit in the 8 MiB cache.
       new Random(i).nextBytes(content);
       Arrays.fill(content, 1000, 2 << 20, (byte) i);
       builder = builder.file("demo/large-" + i, content, 0100644);
@@ -150,7 +150,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void isIdempotent() throws IOException {
+  void canonicalizingTwiceChangesNothing() throws IOException {
     CanonicalWheel firstPass = canonicalize(complexWheel().folder("demo"));
     CanonicalWheel secondPass = canonicalize(firstPass.file(), "again", EPOCH);
 
@@ -170,11 +170,11 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void writesSameBytesForRepackedWheels() throws Exception {
+  void writesSameBytesHoweverInputWasZipped() throws Exception {
     Path wheel = complexWheel().writeTo(folder);
     Path variantsFolder = folder.resolve("others");
     assertThat(
-            ReferencePython.run(
+            TestPythonScriptRunner.run(
                 WheelTestResources.text("same_content.py"), new byte[0], wheel, variantsFolder))
         .isEmpty();
 
@@ -194,13 +194,13 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void satisfiesIndexUploadRules() throws Exception {
+  void outputPassesPackageIndexUploadChecks() throws Exception {
     Path minimalWheel = canonicalize(new TestWheelBuilder()).file();
     Path complexWheel =
         canonicalize(complexWheel().folder("demo").writeTo(folder), "rich", EPOCH).file();
 
     assertThat(
-            ReferencePython.run(
+            TestPythonScriptRunner.run(
                 WheelTestResources.text("upload_rules.py"),
                 new byte[0],
                 minimalWheel,
@@ -209,13 +209,13 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void uploadRulesScriptRejectsDataDescriptors() throws Exception {
+  void indexUploadCheckRejectsZipDataDescriptors() throws Exception {
     Path wheel = folder.resolve(TestWheelBuilder.FILE_NAME);
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(wheel))) {
       out.putNextEntry(new ZipEntry("demo/__init__.py"));
       out.write('x');
     }
-    assertThat(ReferencePython.run(WheelTestResources.text("upload_rules.py"), new byte[0], wheel))
+    assertThat(TestPythonScriptRunner.run(WheelTestResources.text("upload_rules.py"), new byte[0], wheel))
         .contains("a data descriptor", "local and central headers differ", "there is no RECORD");
   }
 
@@ -257,13 +257,13 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void dropsRecordSignatures() {
+  void dropsRecordJwsSignatureFile() {
     CanonicalWheel wheel =
         canonicalize(new TestWheelBuilder().file(DIST_INFO + "RECORD.jws", "{}"));
 
     assertThat(wheel.changes())
         .contains(
-            new CanonicalizationChange(
+            new WheelRepackChange(
                 "signatures",
                 "left out 1 signature of the old RECORD: demo-1.0.dist-info/RECORD.jws"));
     assertThat(readMembers(wheel))
@@ -272,7 +272,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void writesOwnerOnlyWheelAndLeavesNoTempFiles() throws IOException {
+  void writesSingleFileReadableOnlyByOwner() throws IOException {
     CanonicalWheel wheel = canonicalize(complexWheel());
 
     try (Stream<Path> files = Files.list(wheel.file().getParent())) {

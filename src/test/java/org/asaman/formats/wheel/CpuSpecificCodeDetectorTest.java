@@ -40,7 +40,7 @@ final class CpuSpecificCodeDetectorTest {
   }
 
   @Test
-  void ignoresDefaultAndExplicitCpuFlags() throws Exception {
+  void ignoresCodeCompiledWithoutMarchNative() throws Exception {
     assertThat(compileAndDetect()).isEmpty();
     assertThat(compileAndDetect("-O3")).isEmpty();
     assertThat(compileAndDetect(System.getProperty("os.arch").equals("amd64") ? "-mavx2" : "-O1"))
@@ -48,7 +48,7 @@ final class CpuSpecificCodeDetectorTest {
   }
 
   @Test
-  void requiresElfHeaderAndGnuProducerString() throws IOException {
+  void detectsFlagsOnlyInGccDebugInfoOfElfFiles() throws IOException {
     String producer = "GNU C17 12 --param=l1-cache-size=48 -march=znver3\0";
     assertThat(detect("\u007fELF" + producer)).contains("-march=znver3");
     assertThat(detect("\u007fELFGGNU GNU " + producer)).contains("-march=znver3");

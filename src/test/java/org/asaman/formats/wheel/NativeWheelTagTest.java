@@ -48,7 +48,7 @@ final class NativeWheelTagTest {
   }
 
   @Test
-  void rejectsFreeThreadedAbiMismatch() {
+  void rejectsFreeThreadedTagOnlyInFileName() {
     assertThatThrownBy(
             () -> open("cp313-cp313t-linux_x86_64", "", "Tag: cp313-cp313-linux_x86_64\n").close())
         .isInstanceOf(AsamanException.class);
@@ -58,7 +58,7 @@ final class NativeWheelTagTest {
   void requiresSameBuildTagInFileNameAndMetadata() {
     String tag = "cp39-abi3-linux_x86_64";
     try (ValidatedWheel wheel = open(tag, "1build-", "Build: 1build\nTag: " + tag + "\n")) {
-      assertThat(wheel.name().build()).contains(BuildTag.parse("1build"));
+      assertThat(wheel.name().build()).contains(WheelBuildTag.parse("1build"));
     }
     for (String buildField : List.of("", "Build: 2build\n")) {
       assertThatThrownBy(() -> open(tag, "1build-", buildField + "Tag: " + tag + "\n").close())
@@ -70,9 +70,9 @@ final class NativeWheelTagTest {
   void buildTagsSortByNumberFirst() {
     assertThat(
             Stream.of("10build", "2_cuda", "2_cpu", "02", "1build")
-                .map(BuildTag::parse)
+                .map(WheelBuildTag::parse)
                 .sorted()
-                .map(BuildTag::toString))
+                .map(WheelBuildTag::toString))
         .containsExactly("1build", "2", "2_cpu", "2_cuda", "10build");
   }
 

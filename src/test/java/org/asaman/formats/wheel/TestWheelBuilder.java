@@ -73,7 +73,8 @@ final class TestWheelBuilder {
     return this;
   }
 
-  /// Applies `edit` to the generated, valid RECORD. If the result is empty, no RECORD is added.
+  /// Sets a function that alters the text of RECORD before the wheel is written. If it returns an
+  /// empty string, the wheel gets no RECORD.
   TestWheelBuilder editRecord(UnaryOperator<String> edit) {
     recordEdit = edit;
     return this;

@@ -24,7 +24,7 @@ class ValidatedWheelTest {
   }
 
   @Test
-  void exposesNameDistInfoAndFiles() {
+  void returnsNameAndFilesOfValidWheel() {
     try (ValidatedWheel wheel = open(new TestWheelBuilder().folder("demo"))) {
       assertThat(wheel.file()).isEqualTo(folder.resolve(FILE_NAME));
       assertThat(wheel.name()).isEqualTo(WheelName.parse(FILE_NAME));
@@ -41,7 +41,7 @@ class ValidatedWheelTest {
   }
 
   @Test
-  void isPureOnlyWithPurelibRootAndPlatformAny() {
+  void wheelIsNotPureIfPlatlibOrPlatformSpecific() {
     try (ValidatedWheel wheel = open(new TestWheelBuilder())) {
       assertThat(wheel.isPure()).isTrue();
     }
@@ -77,7 +77,7 @@ class ValidatedWheelTest {
   }
 
   @Test
-  void matchesNormalizedNameAndVersion() {
+  void acceptsOtherSpellingOfExpectedNameAndVersion() {
     try (ValidatedWheel wheel = open(new TestWheelBuilder())) {
       wheel.requireRelease(ProjectName.of("DEMO"), Version.parse("1.0.0"));
     }

@@ -91,7 +91,7 @@ class WheelLayoutValidationTest {
   }
 
   @Test
-  void rejectsDistInfoWithoutWheelFile() {
+  void rejectsDistInfoWithoutWheelMetadataFile() {
     assertThat(validationErrors(new TestWheelBuilder().without(DIST_INFO + "WHEEL")))
         .containsExactly(DIST_INFO + "WHEEL: is missing");
   }
@@ -135,7 +135,7 @@ class WheelLayoutValidationTest {
   }
 
   @Test
-  void allowsCaseCollisionsOnlyInLinuxWheels() {
+  void allowsPathsDifferingInCaseOnlyInLinuxWheels() {
     Path wheel = new TestWheelBuilder().file("demo/__INIT__.py", "").writeTo(folder);
     assertThat(WheelValidationErrors.collect(wheel))
         .singleElement()

@@ -48,13 +48,13 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsProjectNameMismatch() {
+  void rejectsProjectNameThatDiffersFromFileName() {
     assertThat(metadataErrors(METADATA.replace("demo", "evil")))
         .containsExactly(METADATA_PATH + ": gives as name evil, but the file name says demo");
   }
 
   @Test
-  void rejectsVersionMismatch() {
+  void rejectsVersionThatDiffersFromFileName() {
     assertThat(metadataErrors(METADATA.replace("1.0", "1.0.post1")))
         .containsExactly(
             METADATA_PATH + ": gives as version 1.0.post1, but the file name says 1.0");
@@ -78,7 +78,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsMetadataWithNameOnlyInBody() {
+  void rejectsNameFieldPlacedAfterHeaders() {
     assertThat(metadataErrors("Metadata-Version: 2.1\n\nName: demo\nVersion: 1.0\n"))
         .containsExactly(METADATA_PATH + ": the field Name is missing");
   }
@@ -136,7 +136,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsTagMismatch() {
+  void rejectsTagThatDiffersFromFileName() {
     assertThat(wheelFileErrors(WHEEL.replace("py3-none", "py2-none")))
         .containsExactly(
             WHEEL_PATH + ": gives as tags [py2-none-any], but the file name says [py3-none-any]");
@@ -162,7 +162,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void acceptsExpandedAndCompressedTags() {
+  void acceptsTagsOnSeparateLinesOrCombined() {
     for (String tags : List.of("Tag: py2-none-any\nTag: py3-none-any", "Tag: py2.py3-none-any")) {
       TestWheelBuilder wheel =
           new TestWheelBuilder()
@@ -172,7 +172,7 @@ class WheelMetadataValidationTest {
     }
   }
 
-  /// No single `Tag` line exceeds the limit, but their total does.
+  /// Each `Tag` line is below the limit of 10,000 tags, but together they exceed it.
   @Test
   void rejectsTooManyTags() {
     String compressedTagLine = "Tag: " + "a.".repeat(20) + "a-none-any\n";
@@ -283,37 +283,37 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsUnsafeScriptOnContinuationLine() {
+  void rejectsScriptPathTraversalOnIndentedLine() {
     assertThat(entryPointErrors("[console_scripts]\na = demo:main\n  ../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script '../b': not a file name");
   }
 
   @Test
-  void rejectsUnsafeScriptAfterUnicodeLineBreak() {
+  void rejectsScriptPathTraversalAfterUnicodeLineBreak() {
     assertThat(entryPointErrors("[console_scripts]\na = demo:main\u0085../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script '../b': not a file name");
   }
 
   @Test
-  void rejectsTextAfterSectionHeader() {
+  void rejectsTextAfterEntryPointsSectionHeader() {
     assertThat(entryPointErrors("[console_scripts] x\n../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": '[console_scripts] x' is not a section");
   }
 
   @Test
-  void rejectsUnsafeScriptInDoubleBracketSection() {
+  void rejectsScriptPathTraversalInDoubleBracketSection() {
     assertThat(entryPointErrors("[[console_scripts]]\n../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script '../b': not a file name");
   }
 
   @Test
-  void rejectsUnsafeScriptInSemicolonComment() {
+  void rejectsScriptPathTraversalHiddenInComment() {
     assertThat(entryPointErrors("[console_scripts]\n;/../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script ';/../b': not a file name");
   }
 
   @Test
-  void doesNotHangOnLongRunOfBrackets() {
+  void doesNotHangOnManyBracketsInEntryPoints() {
     String line = "[" + "]".repeat(1_000_000) + "x]";
     assertTimeoutPreemptively(
         Duration.ofMinutes(1), () -> assertThat(entryPointErrors(line)).isEmpty());

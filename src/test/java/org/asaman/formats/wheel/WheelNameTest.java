@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WheelNameTest {
 
-  /// The expected results come from Python's `packaging`. See `wheel_names.py`, which generates
-  /// them.
+  /// The script `wheel_names.py` generated the expected results with Python's `packaging` library.
   @Test
   void parsesNamesLikePythonPackaging() throws IOException {
     List<String> expectedRows = WheelTestResources.text("wheel-names.tsv").lines().toList();
@@ -33,7 +32,7 @@ class WheelNameTest {
               fileName,
               name.name().toString(),
               name.version().toString(),
-              name.build().map(BuildTag::toString).orElse(""),
+              name.build().map(WheelBuildTag::toString).orElse(""),
               name.tags().stream().map(WheelTag::toString).collect(Collectors.joining(" ")))
           .collect(Collectors.joining("\t"));
     } catch (IllegalArgumentException e) {
@@ -67,8 +66,8 @@ class WheelNameTest {
 
   @Test
   void sortsBuildTagsNumerically() {
-    assertThat(Stream.of("10", "9b", "1a", "1", "9a").map(BuildTag::parse).sorted())
-        .extracting(BuildTag::toString)
+    assertThat(Stream.of("10", "9b", "1a", "1", "9a").map(WheelBuildTag::parse).sorted())
+        .extracting(WheelBuildTag::toString)
         .containsExactly("1", "1a", "9a", "9b", "10");
   }
 }

@@ -43,7 +43,7 @@ class WheelRecordValidationTest {
   }
 
   @Test
-  void rejectsUnlistedFile() {
+  void rejectsFileNotListedInRecord() {
     assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, "")))
         .containsExactly(MODULE + ": is not listed in RECORD");
   }
@@ -311,7 +311,7 @@ class WheelRecordValidationTest {
   }
 
   @Test
-  void acceptsListedAndUnlistedSignatureFiles() {
+  void acceptsSignatureFilesWhetherOrNotInRecord() {
     TestWheelBuilder wheel =
         wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + RECORD + ".jws,,\n")
             .file(RECORD + ".jws", "{}")

@@ -8,8 +8,8 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Validates a wheel and lists its errors, each as `member: message`, or only the message if it
-/// concerns the whole wheel.
+/// Validates a wheel and returns its errors as strings for assertions, such as `demo/a.py: is not
+/// listed in RECORD`.
 final class WheelValidationErrors {
   private WheelValidationErrors() {}
 

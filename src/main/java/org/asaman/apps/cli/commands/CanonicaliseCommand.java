@@ -23,7 +23,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
-import org.asaman.formats.wheel.CanonicalizationChange;
+import org.asaman.formats.wheel.WheelRepackChange;
 import org.asaman.formats.wheel.ValidatedWheel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -178,7 +178,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
       return new Form(
           written.file(),
           written.digest(),
-          written.changes().stream().map(CanonicalizationChange::sentence).toList());
+          written.changes().stream().map(WheelRepackChange::sentence).toList());
     }
   }
 

@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.BuildTag;
+import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 import tools.jackson.core.JacksonException;
@@ -106,7 +106,7 @@ public final class LegacyPep440 {
     ObjectNode out = json.createObjectNode();
     out.put("name", wheel.name().value());
     out.put("version", wheel.version().toString());
-    out.put("build", wheel.build().map(BuildTag::toString).orElse(""));
+    out.put("build", wheel.build().map(WheelBuildTag::toString).orElse(""));
     out.set("tags", json.valueToTree(wheel.tags().stream().map(WheelTag::toString).toList()));
     return out;
   }

@@ -13,7 +13,7 @@ import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -101,7 +101,7 @@ final class LegacyRoot extends ProgramCommand {
             minimal ? "minimal" : "",
             debs,
             epoch.map(String::valueOf).orElse(""));
-    String script = Resource.text("apps/cli/legacy/legacy_root.py");
+    String script = ClasspathResources.text("apps/cli/legacy/legacy_root.py");
     try (Interruption _ = new Interruption(console)) {
       ChildProcess.ProcessResult ended =
           new ChildProcess(

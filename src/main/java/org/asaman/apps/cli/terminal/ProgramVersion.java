@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.terminal;
 
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// The program's version, as the build wrote it into a resource.
 public final class ProgramVersion {
@@ -12,7 +12,7 @@ public final class ProgramVersion {
   }
 
   public static String number() {
-    return Resource.text("apps/cli/terminal/version.properties")
+    return ClasspathResources.text("apps/cli/terminal/version.properties")
         .strip()
         .substring("version=".length());
   }

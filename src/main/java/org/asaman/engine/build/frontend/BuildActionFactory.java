@@ -28,7 +28,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Describes a build as a Remote Execution API (REAPI) action, whose digest is the build's cache
@@ -251,7 +251,7 @@ public final class BuildActionFactory {
   /// check are removed: there is no sandbox or `/proc`, and Homebrew's Python changes its prefix at
   /// startup.
   static String loadRunnerScript(String platform) {
-    String script = Resource.text("engine/frontend/runner.py");
+    String script = ClasspathResources.text("engine/frontend/runner.py");
     return platform.startsWith("linux")
         ? script
         : script
@@ -261,6 +261,6 @@ public final class BuildActionFactory {
 
   private void addScript(MerkleTreeBuilder inputRoot, String workingDirectory, String name) {
     inputRoot.addFile(
-        workingDirectory + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
+        workingDirectory + "/" + name, store.putText(ClasspathResources.text("engine/frontend/" + name)));
   }
 }

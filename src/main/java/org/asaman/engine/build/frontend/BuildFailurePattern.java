@@ -12,7 +12,7 @@ import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.platform.DistroPackageNames.Kind;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// A regular expression that recognizes one known error in a build log. The patterns are loaded
 /// from `log-causes.tsv`. A match may span two lines, because some tools wrap their messages.
@@ -22,7 +22,7 @@ import org.asaman.formats.resource.Resource;
 ///   first capture group
 record BuildFailurePattern(String kind, Pattern regex, String argument) {
   static final List<BuildFailurePattern> ALL =
-      Resource.lines("engine/frontend/log-causes.tsv")
+      ClasspathResources.lines("engine/frontend/log-causes.tsv")
           .map(line -> line.split("\t", -1))
           .map(row -> new BuildFailurePattern(row[0], Pattern.compile(row[1]), row[2]))
           .toList();

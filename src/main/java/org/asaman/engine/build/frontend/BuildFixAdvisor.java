@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Suggests package settings that may fix a failed build.
 ///
@@ -39,7 +39,7 @@ record BuildFixAdvisor(
 
   /// Maps modules that build scripts often import to the projects that provide them.
   private static final Map<String, ProjectName> PROJECTS_BY_MODULE =
-      Resource.lines("engine/frontend/build-modules.tsv")
+      ClasspathResources.lines("engine/frontend/build-modules.tsv")
           .map(line -> line.split("\t", -1))
           .collect(Collectors.toMap(row -> row[0], row -> ProjectName.of(row[1])));
 

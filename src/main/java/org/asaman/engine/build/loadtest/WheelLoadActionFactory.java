@@ -19,7 +19,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Creates the sandboxed command that checks whether a wheel can be imported. In a hermetic build,
@@ -112,7 +112,7 @@ public record WheelLoadActionFactory(
         store.put(JsonMapper.shared().writeValueAsBytes(request)));
     for (String script : List.of("load.py", "imports.py")) {
       inputRoot.addFile(
-          workingDirectory + "/" + script, store.putText(Resource.text("engine/load/" + script)));
+          workingDirectory + "/" + script, store.putText(ClasspathResources.text("engine/load/" + script)));
     }
     inputRoot.addFile(workingDirectory + "/own.whl", wheel.digest());
     dependencies

@@ -32,7 +32,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlLiterals;
 import org.asaman.formats.wheel.BundledLibrary;
-import org.asaman.formats.wheel.PublishedWheelPaths;
+import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
@@ -58,7 +58,7 @@ public record WheelLoadChecker(
   /// Returns true if the wheel needs a load test (a trial import), which runs only on Linux. It
   /// does if the package has native code, in this build or in its published wheel. The `imports`
   /// setting also turns the check on.
-  public static boolean needsTest(BuiltWheel wheel, PublishedWheelPaths publishedPaths) {
+  public static boolean needsTest(BuiltWheel wheel, PublishedWheelFileList publishedPaths) {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
             || publishedPaths.hasMachineCode()
@@ -68,7 +68,7 @@ public record WheelLoadChecker(
   public Verdict testBuilt(
       BuiltWheel wheel,
       AvailableDependencyWheels.Dependencies dependencies,
-      PublishedWheelPaths publishedPaths)
+      PublishedWheelFileList publishedPaths)
       throws InterruptedException {
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
@@ -163,7 +163,7 @@ public record WheelLoadChecker(
         || imports
             .map(List::isEmpty)
             .orElseGet(() ->
-                !new PublishedWheelPaths(
+                !new PublishedWheelFileList(
                         ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()))
                     .hasMachineCode())) {
       return;
@@ -379,7 +379,7 @@ public record WheelLoadChecker(
       WheelLoadFailure failure,
       boolean hasAllDependencies,
       SourcePackage source,
-      PublishedWheelPaths publishedPaths) {
+      PublishedWheelFileList publishedPaths) {
     return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
       // A missing library could belong to a dependency that was not installed. That is ruled out if

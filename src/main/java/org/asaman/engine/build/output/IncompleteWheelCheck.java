@@ -29,8 +29,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.wheel.PublishedWheelPaths;
-import org.asaman.formats.wheel.WheelContents;
+import org.asaman.formats.wheel.PublishedWheelFileList;
+import org.asaman.formats.wheel.NormalizedWheelFileList;
 
 /// Detects files that are missing from a built wheel, by comparing its file list with that of the
 /// wheel on the package index. Many builds silently omit modules that they cannot compile.
@@ -65,15 +65,15 @@ public final class IncompleteWheelCheck {
   ///
   /// @throws AsamanException if the built wheel is empty and the published wheel is not
   WheelCheckResults check(BuiltWheel wheel) {
-    PublishedWheelPaths publishedPaths = publishedPaths(wheel.source());
+    PublishedWheelFileList publishedPaths = publishedPaths(wheel.source());
     if (publishedPaths.paths().isEmpty()) {
       return new WheelCheckResults(
           Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
     }
     List<String> paths = ZipArchive.listFileNames(store.verifiedPath(wheel.digest())).orElseThrow();
-    WheelContents builtContents = WheelContents.of(paths);
+    NormalizedWheelFileList builtContents = NormalizedWheelFileList.of(paths);
     List<String> missingFiles =
-        builtContents.findMissingPaths(WheelContents.of(publishedPaths.paths()));
+        builtContents.findMissingPaths(NormalizedWheelFileList.of(publishedPaths.paths()));
     if (!missingFiles.isEmpty()) {
       String message =
           "lacks "
@@ -90,9 +90,9 @@ public final class IncompleteWheelCheck {
           wheel.subject() + ": " + message + "; " + missingFilesHint(wheel, missingFiles));
     }
     List<String> missingLibraries = publishedPaths.librariesNotIn(paths);
-    Supplier<PublishedWheelPaths> pinnedLibraries =
+    Supplier<PublishedWheelFileList> pinnedLibraries =
         new Lazy<>(() ->
-            new PublishedWheelPaths(
+            new PublishedWheelFileList(
                 List.copyOf(
                     system.libraries(wheel.source().pins()).readCondaLibraryOwners().keySet())));
     missingLibraries.stream()
@@ -121,13 +121,13 @@ public final class IncompleteWheelCheck {
   private String missingLibraryHint(
       BuiltWheel wheel,
       List<String> paths,
-      Supplier<PublishedWheelPaths> pinnedLibraries,
+      Supplier<PublishedWheelFileList> pinnedLibraries,
       String library) {
     if (!system.bundlesLibraries()) {
       return "this one does without them, or takes them from your system";
     }
     if (library.startsWith("libbrotli")
-        && new PublishedWheelPaths(paths).hasLibrary("libfreetype.so")) {
+        && new PublishedWheelFileList(paths).hasLibrary("libfreetype.so")) {
       return "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
           + publishedWheelHint(wheel);
     }
@@ -143,7 +143,7 @@ public final class IncompleteWheelCheck {
 
   private String missingFilesHint(BuiltWheel wheel, List<String> missingFiles) {
     String fallbackHint = publishedWheelHint(wheel);
-    if (missingFiles.stream().anyMatch(WheelContents::isExtensionModule)) {
+    if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
       return "its build probably missed a library, a compiler or a switch; "
           + system.packageNames().missingExtensionHint(wheel.source().settingsLocation())
           + ", or "
@@ -160,8 +160,8 @@ public final class IncompleteWheelCheck {
             + fallbackHint;
   }
 
-  PublishedWheelPaths publishedPaths(SourcePackage source) {
-    return new PublishedWheelPaths(
+  PublishedWheelFileList publishedPaths(SourcePackage source) {
+    return new PublishedWheelFileList(
         source.kind() == SourcePackage.Kind.ARCHIVE
             ? pathsBySdist.get(source.sdist().digest(), () -> loadPublishedPaths(source))
             : List.of());

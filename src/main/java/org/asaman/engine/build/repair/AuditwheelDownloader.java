@@ -12,7 +12,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Provides auditwheel and the other tools that repair wheels. Their versions and hashes are pinned
 /// in the resource `repair-tools.txt`.
@@ -26,7 +26,7 @@ public record AuditwheelDownloader(
   private record Tool(PinnedBuildRequirement pin, String fileName) {}
 
   private static final List<Tool> TOOLS =
-      Resource.lines("engine/repair/repair-tools.txt")
+      ClasspathResources.lines("engine/repair/repair-tools.txt")
           .map(line -> line.split(" # ", 2))
           .map(parts -> new Tool(PinnedBuildRequirement.parse(parts[0]), parts[1]))
           .toList();

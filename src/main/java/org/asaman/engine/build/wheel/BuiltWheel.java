@@ -10,7 +10,7 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.CanonicalizationChange;
+import org.asaman.formats.wheel.WheelRepackChange;
 
 /// A validated wheel in the cache, with the inputs of its build. Despite its name, this record is
 /// also used for an sdist built from a project folder.
@@ -31,7 +31,7 @@ public record BuiltWheel(
     BuildBackendResponse.Built toolWheel,
     boolean pure,
     List<String> prebuiltBinaries,
-    List<CanonicalizationChange> changes,
+    List<WheelRepackChange> changes,
     List<String> warnings,
     BuildAction action,
     boolean cached,

@@ -17,9 +17,9 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.wheel.BuildTag;
+import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.CanonicalWheel;
-import org.asaman.formats.wheel.CanonicalizationChange;
+import org.asaman.formats.wheel.WheelRepackChange;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
@@ -37,7 +37,7 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
       String fileName,
       Digest digest,
       boolean pure,
-      List<CanonicalizationChange> changes,
+      List<WheelRepackChange> changes,
       List<String> remarks,
       List<String> compiled,
       List<String> copied) {
@@ -59,7 +59,7 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
   /// optional part of the file name after the version) derived from the wheel's hash.
   public BuildBackendResponse.Built withAutoBuildTag(BuildBackendResponse.Built untaggedWheel) {
     WheelName name = WheelName.parse(untaggedWheel.fileName());
-    BuildTag tag = BuildTag.automatic(name, untaggedWheel.digest());
+    WheelBuildTag tag = WheelBuildTag.automatic(name, untaggedWheel.digest());
     Digest key =
         Digest.ofLines(
             "tagged wheel 1",
@@ -74,7 +74,7 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
     return new BuildBackendResponse.Built(name.withBuildTag(tag).fileName(), taggedDigest);
   }
 
-  private Digest writeWithTag(BuildBackendResponse.Built untaggedWheel, BuildTag tag) {
+  private Digest writeWithTag(BuildBackendResponse.Built untaggedWheel, WheelBuildTag tag) {
     Path folder = store.createTempFolder("wheel");
     try (ValidatedWheel wheel =
         ValidatedWheel.open(

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.BuildTag;
+import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
@@ -20,7 +20,7 @@ import org.asaman.formats.wheel.WheelTag;
 /// interpreter prefers wins. In a tie, the highest build number wins.
 public final class BestWheelSelector {
   /// The sort key for a wheel without a build number. It is lower than any valid build number.
-  private static final BuildTag NO_BUILD_TAG = new BuildTag(BigInteger.ONE.negate(), "");
+  private static final WheelBuildTag NO_BUILD_TAG = new WheelBuildTag(BigInteger.ONE.negate(), "");
 
   private static final Comparator<Candidate> BEST_FIRST =
       Comparator.comparingInt(Candidate::rank)
@@ -36,7 +36,7 @@ public final class BestWheelSelector {
   }
 
   private record Candidate(DistributionFile file, WheelName name, int rank) {
-    BuildTag buildTag() {
+    WheelBuildTag buildTag() {
       return name.build().orElse(NO_BUILD_TAG);
     }
   }

@@ -6,7 +6,7 @@ import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// The date on which each minor Python version, such as 3.12, was first released. It is used to
 /// avoid build tools that predate the interpreter and may not support it.
@@ -18,7 +18,7 @@ public final class PythonReleaseDates {
 
   private static SequencedMap<String, Instant> readTable() {
     SequencedMap<String, Instant> dates = new LinkedHashMap<>();
-    for (String line : Resource.lines("engine/environment/python-releases.txt").toList()) {
+    for (String line : ClasspathResources.lines("engine/environment/python-releases.txt").toList()) {
       String[] fields = line.split(" ");
       dates.put(
           fields[0],

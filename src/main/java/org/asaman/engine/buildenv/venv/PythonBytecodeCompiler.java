@@ -11,7 +11,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.WorkerProcessPool;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Compiles Python modules to bytecode in a subprocess, without executing them.
 final class PythonBytecodeCompiler {
@@ -67,7 +67,7 @@ final class PythonBytecodeCompiler {
             "-I",
             "-S",
             "-c",
-            Resource.text("engine/environment/compile.py"));
+            ClasspathResources.text("engine/environment/compile.py"));
     return new ChildProcess(
             command, interpreter.libraryPath().addTo(ENVIRONMENT), Path.of("/"), input, TIMEOUT)
         .withResourceLimits();

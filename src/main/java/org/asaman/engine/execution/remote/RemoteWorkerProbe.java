@@ -20,7 +20,7 @@ import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -108,7 +108,7 @@ record RemoteWorkerProbe(RemoteServerSession server, BuildActionExecutor executo
     request.put(
         "questions",
         requirements.rootfs().isPresent() ? List.of() : SystemToolchain.PROBE_COMMANDS);
-    String script = Resource.text("engine/remote/look.py");
+    String script = ClasspathResources.text("engine/remote/look.py");
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addFile(WORK_FOLDER + "/look.py", server.store.putText(script));
     // Start Python through a symlink, because the virtual environment of a build does so too.

@@ -19,7 +19,7 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// A sandbox for machines without user namespaces. It combines Landlock, a seccomp filter and a
 /// Python process that supervises the build. It cannot mount anything, so builds run in a
@@ -97,7 +97,7 @@ record LandlockSandbox(
           "",
           () ->
               Files.writeString(
-                  scriptDirectory.resolve(script), Resource.text("engine/exec/" + script)));
+                  scriptDirectory.resolve(script), ClasspathResources.text("engine/exec/" + script)));
     }
   }
 
@@ -224,7 +224,7 @@ record LandlockSandbox(
           && sitePackages.toRealPath().startsWith(workingDirectory.toRealPath())) {
         replaceFile(
             sitePackages.resolve("_asaman_stand_ins.py"),
-            RootfsDirectory.sortedListingsScript() + Resource.text("engine/exec/stand_ins.py"));
+            RootfsDirectory.sortedListingsScript() + ClasspathResources.text("engine/exec/stand_ins.py"));
         replaceFile(sitePackages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
       }
     }

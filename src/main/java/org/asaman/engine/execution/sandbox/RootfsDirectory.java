@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// A root file system (rootfs), such as a container image, extracted to a host directory that is
 /// never modified.
@@ -55,7 +55,7 @@ public record RootfsDirectory(Path folder, Digest digest) {
   /// Returns the source of a Python module that makes the order of directory listings independent
   /// of the file system.
   public static String sortedListingsScript() {
-    return Resource.text("engine/exec/listings.py");
+    return ClasspathResources.text("engine/exec/listings.py");
   }
 
   /// Reads the environment variables that this root file system defines, such as a container

@@ -29,7 +29,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.NativeLibraryProject;
 import org.asaman.formats.wheel.WheelName;
 
 /// Pins everything needed to build the packages of a requirements file, such as sdists and build
@@ -261,7 +261,7 @@ public record BuildLock(
             toolchain.stream().map(PinnedToolchain::packages),
             packages.values().stream().map(entry -> entry.pins().packages()))
         .flatMap(List::stream)
-        .anyMatch(pin -> UpstreamProject.matchesPackage(name, pin.name()));
+        .anyMatch(pin -> NativeLibraryProject.matchesPackage(name, pin.name()));
   }
 
   /// Returns true if this lock and `other` would build `release` from the same inputs. If a build

@@ -18,7 +18,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.NativeLibraryProject;
 
 /// The differences between two versions of a build lock, for all Python versions and platforms.
 ///
@@ -118,7 +118,7 @@ public record BuildLockDiff(
                 .orElseGet(() ->
                     entry.requested()
                         && !sharedChanges.contains(pin)
-                        && UpstreamProject.findByName(name).isPresent());
+                        && NativeLibraryProject.findByName(name).isPresent());
         changes.add(isBundled ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after()) : pin);
       }
       changes.addAll(diffValues(Kind.TOOL, toolVersions(oldEntry), toolVersions(entry)));

@@ -13,7 +13,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.sbom.SbomComponent;
-import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.NativeLibraryProject;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelName;
@@ -68,9 +68,9 @@ public final class BundledLibraryFinder {
   /// Returns true if `name` is a native library such as `openssl`, rather than a tool such as
   /// `rust`.
   public boolean isLibrary(ProjectName name) {
-    return UpstreamProject.findByNameOrLibrary(name).isPresent()
+    return NativeLibraryProject.findByNameOrLibrary(name).isPresent()
         || librariesByWheel.get().values().stream()
             .flatMap(Set::stream)
-            .anyMatch(library -> UpstreamProject.matchesPackage(name, library));
+            .anyMatch(library -> NativeLibraryProject.matchesPackage(name, library));
   }
 }

@@ -27,7 +27,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -74,7 +74,7 @@ record CrateFetcher(
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addDirectory(
         WORK_DIRECTORY + "/input", new CargoWorkspaceSanitizer(store).sanitize(subject, sourceTree));
-    String script = Resource.text("engine/crates/fetch.py");
+    String script = ClasspathResources.text("engine/crates/fetch.py");
     inputRoot.addFile(WORK_DIRECTORY + "/fetch.py", store.putText(script));
     byte[] request =
         JSON.writeValueAsBytes(

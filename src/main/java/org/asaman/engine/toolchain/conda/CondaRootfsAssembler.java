@@ -16,7 +16,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Assembles a Linux root file system from conda packages. The packages are merged into `/usr`, and
 /// glibc comes from the sysroot package.
@@ -60,7 +60,7 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
   }
 
   private static String readResource(ToolchainSpec spec, String name) {
-    return spec.buildStrategy().adaptRootfsFile(name, Resource.text("engine/toolchain/" + name));
+    return spec.buildStrategy().adaptRootfsFile(name, ClasspathResources.text("engine/toolchain/" + name));
   }
 
   /// Builds the Merkle tree of the rootfs, and returns its digest.

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.BuiltInPackageSettings;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// A numbered revision of the compiler flags, default settings and post-processing that asaman
 /// applies to hermetic builds.
@@ -46,7 +46,7 @@ public enum HermeticBuildRules {
           new Lazy<>(() ->
               new BuiltInPackageSettings(
                   Stream.of(defaultsFiles)
-                      .map(file -> Resource.text("engine/toolchain/" + file))
+                      .map(file -> ClasspathResources.text("engine/toolchain/" + file))
                       .toList(),
                   platform.toString())));
     }

@@ -34,7 +34,7 @@ import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Runs py-rattler, the conda project's client library, in subprocesses to resolve and unpack conda
@@ -272,7 +272,7 @@ public final class PyRattlerClient {
         "-I",
         "-S",
         "-c",
-        Resource.text("engine/toolchain/client.py"),
+        ClasspathResources.text("engine/toolchain/client.py"),
         libraryFolder.path().toString(),
         LinuxTargetPlatform.BUILD_HOST.condaSubdir());
   }

@@ -7,7 +7,7 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Merges unpacked conda packages into one toolchain folder, and exposes their programs under
 /// standard names, such as `gcc` for `x86_64-conda-linux-gnu-gcc`.
@@ -39,7 +39,7 @@ record ToolchainFolderAssembler(CacheStore store) {
     }
     Digest compilerWrapper =
         store.putText(
-            Resource.text("engine/toolchain/compiler.sh")
+            ClasspathResources.text("engine/toolchain/compiler.sh")
                 .replace("@TRIPLE@", LinuxTargetPlatform.BUILD_HOST.triple("conda"))
                 .replace("@MULTIARCH@", LinuxTargetPlatform.BUILD_HOST.multiarch()));
     PROGRAM_PREFIXES.forEach(prefix ->

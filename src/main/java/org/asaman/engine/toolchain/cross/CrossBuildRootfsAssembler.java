@@ -12,7 +12,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Assembles the `/usr` folder of a cross-build from x86-64 and Arm conda packages.
 ///
@@ -36,7 +36,7 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
   private static final String RUST_LIBRARY_REGEX = "librustc_driver-.*|libLLVM.*rust.*|libstd-.*";
 
   static String readResource(String name) {
-    return Resource.text("engine/cross/" + name);
+    return ClasspathResources.text("engine/cross/" + name);
   }
 
   /// Reads a helper script. For a free-threaded Python, adds the `t` to the paths in the script, as

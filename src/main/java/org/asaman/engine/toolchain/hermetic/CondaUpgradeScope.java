@@ -9,7 +9,7 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.sbom.UpstreamProject;
+import org.asaman.formats.sbom.NativeLibraryProject;
 
 /// Decides which builds `--upgrade NAME` affects when NAME is a conda-forge package.
 ///
@@ -70,7 +70,7 @@ public record CondaUpgradeScope(
         .with(lockedPackage.pins())
         .packagesFor(sharedToolchain.spec().platform())
         .stream()
-        .filter(pin -> UpstreamProject.matchesPackage(library, pin.name()))
+        .filter(pin -> NativeLibraryProject.matchesPackage(library, pin.name()))
         .toList();
   }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Looks up native dependencies in `needs.tsv`, a hand-written table that fills gaps in
 /// conda-forge's metadata. Each constant is a value of the table's first column. The file's header
@@ -17,7 +17,7 @@ enum KnownNativeDependencies {
   WORD;
 
   private static final List<List<String>> ROWS =
-      Resource.lines("engine/hermetic/needs.tsv")
+      ClasspathResources.lines("engine/hermetic/needs.tsv")
           .map(line -> line.replace("PLATFORM", LinuxTargetPlatform.BUILD_HOST.condaSubdir()))
           .map(line -> List.of(line.split("\t", -1)))
           .toList();

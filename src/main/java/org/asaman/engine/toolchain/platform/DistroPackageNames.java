@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 
 /// Maps headers, libraries and programs to the distribution packages that provide them, so that a
 /// failed build can suggest what to install.
@@ -185,7 +185,7 @@ public record DistroPackageNames(Optional<Distribution> distribution) {
 
   /// Reads the rows of `system-packages.tsv`, which all have the same number of columns.
   static List<List<String>> readRows() {
-    return Resource.lines("engine/platform/system-packages.tsv")
+    return ClasspathResources.lines("engine/platform/system-packages.tsv")
         .map(line -> List.of(line.split("\t", -1)))
         .toList();
   }

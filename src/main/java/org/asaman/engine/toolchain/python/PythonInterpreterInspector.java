@@ -23,7 +23,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import tools.jackson.core.JacksonException;
@@ -60,7 +60,7 @@ record PythonInterpreterInspector(
     String cacheKey =
         String.join(
             "\n",
-            Resource.text("engine/python/describe.py"),
+            ClasspathResources.text("engine/python/describe.py"),
             context.fingerprint(),
             program.toString(),
             Path.of("").toAbsolutePath().toString(),
@@ -242,7 +242,7 @@ record PythonInterpreterInspector(
               command,
               minimalEnvironment(),
               Path.of(""),
-              Resource.text("engine/python/" + script),
+              ClasspathResources.text("engine/python/" + script),
               TIMEOUT),
           List.of());
     } catch (IOException e) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.tree.FolderTree;
 
 /// Compares the `.pyc` files of an environment with their sources. No module is run.
@@ -53,7 +53,7 @@ record Bytecode(VirtualEnvironment environment) {
         compiled.stream()
             .map(path -> path + "\0" + source(path).orElseThrow() + "\0")
             .collect(Collectors.joining());
-    String script = Resource.text("proof/check/installed/other_bytecode.py");
+    String script = ClasspathResources.text("proof/check/installed/other_bytecode.py");
     List<String> command =
         List.of(python.binary().toString(), "-I", "-S", "-Wignore", "-c", script);
     try {

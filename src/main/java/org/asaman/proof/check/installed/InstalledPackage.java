@@ -11,7 +11,7 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.RecordFile;
+import org.asaman.formats.wheel.WheelRecordFile;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FolderTree;
@@ -73,7 +73,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
 
   /// The files that its `RECORD` lists with a hash, if all still have that hash.
   Optional<List<String>> unchanged() {
-    List<RecordFile.Entry> hashed =
+    List<WheelRecordFile.Entry> hashed =
         entries().stream().filter(entry -> !entry.hash().isEmpty()).toList();
     return !hashed.isEmpty()
             && hashed.stream()
@@ -84,11 +84,11 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
         : Optional.empty();
   }
 
-  private List<RecordFile.Entry> entries() {
+  private List<WheelRecordFile.Entry> entries() {
     try {
       return files
           .content(info + "RECORD", MOST_RECORD)
-          .map(list -> RecordFile.parse(list, ArchiveLimits.DEFAULT.maxMembers()))
+          .map(list -> WheelRecordFile.parse(list, ArchiveLimits.DEFAULT.maxMembers()))
           .orElse(List.of());
     } catch (IllegalArgumentException _) {
       return List.of();
@@ -96,7 +96,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
   }
 
   /// A `RECORD` may give absolute paths, as Poetry's does for the project itself.
-  private String path(RecordFile.Entry entry) {
+  private String path(WheelRecordFile.Entry entry) {
     try {
       Path folder = files.file(info + "RECORD").resolveSibling("..").normalize();
       Path file = Path.of(entry.path());

@@ -16,7 +16,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.CommitFiles;
@@ -126,7 +126,7 @@ record CythonRun(
   private Path wrap(Path work) throws IOException {
     Path wrapper = Files.createDirectory(work.resolve("cython"));
     project.commit().export(Files.createDirectory(wrapper.resolve("tree")));
-    Files.writeString(wrapper.resolve(BACKEND), Resource.text("proof/check/source/" + BACKEND));
+    Files.writeString(wrapper.resolve(BACKEND), ClasspathResources.text("proof/check/source/" + BACKEND));
     Files.writeString(
         wrapper.resolve("pyproject.toml"),
         "[build-system]\nrequires = []\nbuild-backend = 'cython_backend'\nbackend-path = ['.']\n");

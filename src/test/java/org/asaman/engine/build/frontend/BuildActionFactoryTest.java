@@ -2,7 +2,7 @@ package org.asaman.engine.build.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.junit.jupiter.api.Test;
 
 class BuildActionFactoryTest {
@@ -10,7 +10,7 @@ class BuildActionFactoryTest {
   @Test
   void buildScriptUsesProcFileSystemOnlyOnLinux() {
     assertThat(BuildActionFactory.loadRunnerScript("linux-x86_64"))
-        .isEqualTo(Resource.text("engine/frontend/runner.py"))
+        .isEqualTo(ClasspathResources.text("engine/frontend/runner.py"))
         .contains("/proc/");
     assertThat(BuildActionFactory.loadRunnerScript("macosx-14.0-arm64")).doesNotContain("/proc/");
   }

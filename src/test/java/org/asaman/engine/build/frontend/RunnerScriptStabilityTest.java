@@ -3,7 +3,7 @@ package org.asaman.engine.build.frontend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.junit.jupiter.api.Test;
 
 /// Fails if `runner.py`, the script that calls the build backend, is edited. The script is an input
@@ -17,7 +17,7 @@ class RunnerScriptStabilityTest {
 
   @Test
   void runnerScriptHashIsUnchanged() {
-    assertThat(Digest.ofUtf8(Resource.text("engine/frontend/runner.py")).hash())
+    assertThat(Digest.ofUtf8(ClasspathResources.text("engine/frontend/runner.py")).hash())
         .as(FAILURE_MESSAGE)
         .isEqualTo("9445ec903d66211c846f611caeb081af2f6c1cf7252f5c31e0b8c773a325ca6b");
   }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,7 +99,7 @@ final class LandlockSandboxTest {
     Files.writeString(outsideDirectory.resolve("secret"), "secret");
     Files.writeString(readableDirectory.resolve("file"), "shown");
     Files.writeString(
-        workingDirectory.resolve("attempts.py"), Resource.text("engine/exec/attempts.py"));
+        workingDirectory.resolve("attempts.py"), ClasspathResources.text("engine/exec/attempts.py"));
     Process outsideProcess =
         new ProcessBuilder(asUser(asRoot, List.of("setsid", "sleep", "60"))).start();
     try (ServerSocket tcpSocket = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));

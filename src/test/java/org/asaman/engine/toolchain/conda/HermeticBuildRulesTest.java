@@ -14,7 +14,7 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +41,7 @@ final class HermeticBuildRulesTest {
   @ParameterizedTest
   @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, b3da51b4e194ad3a"})
   void releasedDefaultSettingsNeverChange(String file, String hash) throws IOException {
-    String values = Resource.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
+    String values = ClasspathResources.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
         .startsWith(hash);

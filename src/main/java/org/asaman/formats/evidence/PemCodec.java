@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Encodes and decodes PEM blocks, which start with a line such as `-----BEGIN PUBLIC KEY-----`.
-final class Pem {
+final class PemCodec {
   private static final Pattern BLOCK_PATTERN =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s([^-]*)-----END \\1-----");
 
-  private Pem() {}
+  private PemCodec() {}
 
   static String encode(String label, byte[] content) {
     String body =

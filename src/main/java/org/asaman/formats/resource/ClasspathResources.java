@@ -8,13 +8,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /// Reads the text resources that are packaged with asaman.
-public final class Resource {
-  private Resource() {}
+public final class ClasspathResources {
+  private ClasspathResources() {}
 
   /// Returns the text of a file below `src/main/resources/org/asaman`.
   public static String text(String path) {
     try (InputStream in =
-        Objects.requireNonNull(Resource.class.getResourceAsStream("/org/asaman/" + path), path)) {
+        Objects.requireNonNull(ClasspathResources.class.getResourceAsStream("/org/asaman/" + path), path)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

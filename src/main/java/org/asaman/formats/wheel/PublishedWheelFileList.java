@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The file paths in the published wheel of a release. The list is empty if they are unknown.
-public record PublishedWheelPaths(List<String> paths) {
+/// Lists the files inside the wheel that a package published on the index. The list is empty if
+/// they are unknown.
+public record PublishedWheelFileList(List<String> paths) {
   public boolean hasMachineCode() {
     return paths.stream()
-        .anyMatch(path -> WheelContents.isExtensionModule(path) || path.contains(".so."));
+        .anyMatch(path -> NormalizedWheelFileList.isExtensionModule(path) || path.contains(".so."));
   }
 
   public boolean hasModule(String name) {
-    Set<String> files = WheelContents.of(paths).files().keySet();
+    Set<String> files = NormalizedWheelFileList.of(paths).files().keySet();
     return Stream.of(".so", ".py", "/__init__.py")
         .map(name.replace('.', '/')::concat)
         .anyMatch(files::contains);
@@ -22,8 +23,9 @@ public record PublishedWheelPaths(List<String> paths) {
     return libraryStems(paths).anyMatch(stem -> isSameLibrary(stem, BundledLibrary.stemOf(file)));
   }
 
-  /// Returns the libraries that the published wheel bundles, but that are missing from
-  /// `otherPaths`.
+  /// Returns the shared libraries that the published wheel bundles and another wheel lacks.
+  ///
+  /// @param otherPaths the files inside the other wheel
   public List<String> librariesNotIn(List<String> otherPaths) {
     List<String> otherStems = libraryStems(otherPaths).toList();
     return libraryStems(paths.stream().filter(path -> path.contains(".libs/")).toList())

@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 
 /// Reads and writes a wheel's RECORD, which lists every file with its hash and size.
-public final class RecordFile {
+public final class WheelRecordFile {
   /// Orders paths by their UTF-8 bytes, which equals code point order.
   static final Comparator<String> UTF8_ORDER =
       (a, b) ->
           Arrays.compareUnsigned(
               a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 
-  private RecordFile() {}
+  private WheelRecordFile() {}
 
   private static final Pattern SIZE_PATTERN = Pattern.compile("[0-9]{0,18}");
 
@@ -39,7 +39,7 @@ public final class RecordFile {
   /// @throws IllegalArgumentException if it is malformed or has more than `maxEntries` rows
   public static List<Entry> parse(byte[] content, int maxEntries) {
     List<Entry> entries = new ArrayList<>();
-    for (List<String> fields : RecordCsv.parse(decodeUtf8(content), maxEntries)) {
+    for (List<String> fields : WheelRecordCsv.parse(decodeUtf8(content), maxEntries)) {
       int line = entries.size() + 1;
       if (fields.size() != 3) {
         throw new IllegalArgumentException("line " + line + ": is not a path, a hash and a size");
@@ -62,17 +62,17 @@ public final class RecordFile {
     return Set.of(path(distInfo), path(distInfo) + ".jws", path(distInfo) + ".p7s");
   }
 
-  /// Returns the canonical RECORD: one row per file, sorted by path, with its SHA-256 and size.
-  /// RECORD's own row has neither, and signatures are omitted.
+  /// Generates a RECORD file with one row per file, sorted by path. The row for RECORD has no hash
+  /// or size. Signature files such as `RECORD.jws` get no row.
   static byte[] renderCanonical(String distInfo, SortedMap<String, Digest> files) {
     Set<String> unhashedPaths = unhashedPaths(distInfo);
     StringBuilder text = new StringBuilder();
     files.forEach((path, digest) -> {
       if (path.equals(path(distInfo))) {
-        text.append(RecordCsv.formatRow(List.of(path, "", "")));
+        text.append(WheelRecordCsv.formatRow(List.of(path, "", "")));
       } else if (!unhashedPaths.contains(path)) {
         String hash = "sha256=" + encodeHash(HexFormat.of().parseHex(digest.hash()));
-        text.append(RecordCsv.formatRow(List.of(path, hash, Long.toString(digest.size()))));
+        text.append(WheelRecordCsv.formatRow(List.of(path, hash, Long.toString(digest.size()))));
       }
     });
     return text.toString().getBytes(StandardCharsets.UTF_8);

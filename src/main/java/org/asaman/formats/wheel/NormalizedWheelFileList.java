@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 /// can be compared.
 ///
 /// @param files maps each normalized path to the actual path in the wheel
-public record WheelContents(SortedMap<String, String> files) {
-  /// Matches metadata, bundled libraries and build leftovers.
+public record NormalizedWheelFileList(SortedMap<String, String> files) {
+  /// Matches files to ignore when comparing two wheels: metadata, bundled libraries, and build
+  /// leftovers such as `.o` files.
   private static final Pattern IGNORED_PATTERN =
       Pattern.compile(
           "[^/]*\\.(dist-info|libs)/.*|(.*/)?(\\.[^/]*|[^/]*\\.egg-info)(/.*)?|.*(\\.(pyc|c|cc|cpp|o)|-nspkg\\.pth|__mypyc\\.[^/]*)|(?!(.*/)?(include|headers)/).*\\.(h|hpp)|(.*/)?includes/.+/__init__\\.py|(.*/)?py\\.typed|(LICEN[CS]E|README|CHANGE|NOTICE|AUTHORS)[^/]*");
@@ -22,7 +23,7 @@ public record WheelContents(SortedMap<String, String> files) {
   private static final Pattern EXTENSION_SUFFIX_PATTERN =
       Pattern.compile("(\\.(abi3t?(-[\\w-]+)?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
 
-  public static WheelContents of(List<String> paths) {
+  public static NormalizedWheelFileList of(List<String> paths) {
     SortedMap<String, String> files = new TreeMap<>();
     paths.stream()
         .filter(path -> path.length() <= 1024 && !IGNORED_PATTERN.matcher(path).matches())
@@ -32,7 +33,7 @@ public record WheelContents(SortedMap<String, String> files) {
                     .matcher(DATA_PREFIX_PATTERN.matcher(path).replaceFirst(""))
                     .replaceFirst(".so"),
                 path));
-    return new WheelContents(files);
+    return new NormalizedWheelFileList(files);
   }
 
   /// Returns true for an abi3 module with the platform in its file name, which only Python 3.15 and
@@ -45,9 +46,10 @@ public record WheelContents(SortedMap<String, String> files) {
     return EXTENSION_SUFFIX_PATTERN.matcher(path).find();
   }
 
-  /// Returns the paths of `reference` that this wheel lacks, extension modules first. A `.gz` file
-  /// also matches its uncompressed name, because some publishers gzip data after the build.
-  public List<String> findMissingPaths(WheelContents reference) {
+  /// Returns the files that `reference` has and this wheel lacks, extension modules first.
+  /// `a.json.gz` is not missing if this wheel has `a.json`, because some publishers gzip data after
+  /// the build.
+  public List<String> findMissingPaths(NormalizedWheelFileList reference) {
     return reference.files.entrySet().stream()
         .filter(file ->
             !files.containsKey(file.getKey())

@@ -2,9 +2,9 @@ package org.asaman.formats.evidence;
 
 import java.util.Locale;
 
-/// The reason for rejecting a signed statement. A rejected statement is not examined further. The
-/// constant names appear in output as codes.
-public enum StatementRejection {
+/// The reasons for rejecting a signed attestation. Do not rename the constants: they are printed as
+/// error codes, such as `bad-signature`.
+public enum AttestationRejectionReason {
   TOO_LARGE("is too large"),
   NOT_JSON("is not JSON, or names a field twice"),
   UNKNOWN_FIELD("has a field that does not belong there"),
@@ -34,19 +34,20 @@ public enum StatementRejection {
 
   private final String message;
 
-  StatementRejection(String message) {
+  AttestationRejectionReason(String message) {
     this.message = message;
   }
 
-  /// Returns the error message, worded to follow a file name.
+  /// Returns the error text to print after the attestation's file name, such as "has a wrong
+  /// signature".
   public String message() {
     return message;
   }
 
-  public static void rejectUnless(boolean condition, StatementRejection reason)
-      throws RejectedStatementException {
+  public static void rejectUnless(boolean condition, AttestationRejectionReason reason)
+      throws AttestationRejectedException {
     if (!condition) {
-      throw new RejectedStatementException(reason);
+      throw new AttestationRejectedException(reason);
     }
   }
 

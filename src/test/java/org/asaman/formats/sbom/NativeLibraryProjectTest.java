@@ -6,7 +6,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class UpstreamProjectTest {
+final class NativeLibraryProjectTest {
   @ParameterizedTest
   @CsvSource({
     "OpenSSL, openssl, true",
@@ -16,9 +16,9 @@ final class UpstreamProjectTest {
     "libxml2, libxml2-16, true",
     "libssl, libssh2, false"
   })
-  void matchesByProjectPackageOrLibraryName(
+  void matchesPackageByProjectNameOrLibraryName(
       String requestedName, String packageName, boolean expectedMatch) {
-    assertThat(UpstreamProject.matchesPackage(ProjectName.of(requestedName), packageName))
+    assertThat(NativeLibraryProject.matchesPackage(ProjectName.of(requestedName), packageName))
         .isEqualTo(expectedMatch);
   }
 }

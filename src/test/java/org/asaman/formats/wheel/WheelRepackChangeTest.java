@@ -13,8 +13,8 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that canonicalization reports exactly the changes that it makes.
-class CanonicalizationChangeTest {
+/// Tests that repacking a wheel reports exactly the changes that it makes.
+class WheelRepackChangeTest {
   private static final long EPOCH = 1309379017;
 
   private static final String TIMESTAMP_CHANGE =
@@ -40,14 +40,16 @@ class CanonicalizationChangeTest {
     return new TestWheelBuilder().file("demo/z.txt", "z".repeat(1000));
   }
 
-  /// Repacks a canonical wheel with Python as the given variant, and returns the changes from
-  /// canonicalizing it again.
+  /// Zips a sample wheel in a non-canonical way, and returns the changes that canonicalizing it
+  /// reports.
+  ///
+  /// @param variant how to zip the wheel, such as `reversed` or `stored`
   private List<String> changesAfterRepacking(String variant)
       throws IOException, InterruptedException {
     Path wheel = canonicalize(sampleWheel().writeTo(folder)).file();
     Path variantsFolder = folder.resolve("others");
     assertThat(
-            ReferencePython.run(
+            TestPythonScriptRunner.run(
                 WheelTestResources.text("same_content.py"), new byte[0], wheel, variantsFolder))
         .isEmpty();
     return describeChanges(variantsFolder.resolve(variant).resolve(wheel.getFileName()));
@@ -88,7 +90,7 @@ class CanonicalizationChangeTest {
   }
 
   @Test
-  void reportsDroppedDataDescriptors() throws Exception {
+  void reportsDroppedZipDataDescriptors() throws Exception {
     assertThat(changesAfterRepacking("descriptors"))
         .containsExactly(
             TIMESTAMP_CHANGE,
@@ -97,7 +99,7 @@ class CanonicalizationChangeTest {
   }
 
   @Test
-  void reportsRecordOrderAndLineEndingChanges() throws Exception {
+  void reportsSortingAndCrlfRemovalInRecordFile() throws Exception {
     assertThat(changesAfterRepacking("record-crlf"))
         .containsExactly(
             TIMESTAMP_CHANGE,
@@ -106,7 +108,7 @@ class CanonicalizationChangeTest {
   }
 
   @Test
-  void reportsRecordHashSizeAndSignatureChanges() {
+  void listsEveryChangeMadeToRecordFile() {
     Path wheel =
         sampleWheel()
             .file(DIST_INFO + "RECORD.jws", "{}")
@@ -125,7 +127,7 @@ class CanonicalizationChangeTest {
   }
 
   @Test
-  void reportsReencodingIfOnlyZipVersionDiffers() throws IOException {
+  void reportsChangeEvenIfOnlyZipVersionDiffers() throws IOException {
     Path wheel = canonicalize(sampleWheel().writeTo(folder)).file();
     String bytes = Files.readString(wheel, ISO_8859_1);
     Files.writeString(wheel, bytes.replace("PK\1\2\24\3", "PK\1\2\36\3"), ISO_8859_1);
@@ -136,8 +138,8 @@ class CanonicalizationChangeTest {
   }
 
   @Test
-  void truncatesLongNameLists() {
-    assertThat(CanonicalizationDiff.formatNames(List.of("a", "b", "c", "d", "e")))
+  void listsAtMostThreeFileNamesInMessage() {
+    assertThat(WheelRepackDiff.formatNames(List.of("a", "b", "c", "d", "e")))
         .isEqualTo(": a, b, c and 2 more");
   }
 }

@@ -6,29 +6,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.resource.Resource;
+import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.wheel.BundledLibrary;
 
-/// The upstream project of a shared library, with the names that security advisories use. The known
+/// The open-source project behind a shared library, such as OpenSSL for `libssl`. The known
 /// projects are listed in `libraries.tsv`.
 ///
-/// @param cpeProducts the project's `vendor:product` pairs in the CPE dictionary, if any
+/// @param name the name that security advisories use
+/// @param cpeProducts the project's `vendor:product` IDs in vulnerability databases, if any
 /// @param condaPackages the conda-forge packages that contain the project
-/// @param libraryStems the file names of its libraries, without hash, version and `.so`
-public record UpstreamProject(
+/// @param libraryStems the base names of its libraries, such as `libssl`
+public record NativeLibraryProject(
     String name, List<String> cpeProducts, List<String> condaPackages, List<String> libraryStems) {
-  private static final List<UpstreamProject> PROJECTS =
-      Resource.lines("formats/sbom/libraries.tsv")
+  private static final List<NativeLibraryProject> PROJECTS =
+      ClasspathResources.lines("formats/sbom/libraries.tsv")
           .map(line -> line.split("\t", -1))
           .map(row ->
-              new UpstreamProject(row[0], parseList(row[1]), parseList(row[2]), parseList(row[3])))
+              new NativeLibraryProject(row[0], parseList(row[1]), parseList(row[2]), parseList(row[3])))
           .toList();
 
-  private static final Map<String, UpstreamProject> BY_NAME = indexByName();
+  private static final Map<String, NativeLibraryProject> BY_NAME = indexByName();
 
-  private static Map<String, UpstreamProject> indexByName() {
-    Map<String, UpstreamProject> projectsByName = new HashMap<>();
-    for (UpstreamProject project : PROJECTS) {
+  private static Map<String, NativeLibraryProject> indexByName() {
+    Map<String, NativeLibraryProject> projectsByName = new HashMap<>();
+    for (NativeLibraryProject project : PROJECTS) {
       project.condaPackages.forEach(
           name -> projectsByName.put(ProjectName.normalize(name), project));
       projectsByName.putIfAbsent(ProjectName.normalize(project.name), project);
@@ -41,12 +42,12 @@ public record UpstreamProject(
   }
 
   /// Finds a project by its upstream name or the name of one of its conda packages.
-  public static Optional<UpstreamProject> findByName(String name) {
+  public static Optional<NativeLibraryProject> findByName(String name) {
     return Optional.ofNullable(BY_NAME.get(ProjectName.normalize(name)));
   }
 
   /// Finds the project of a library such as `libssl`.
-  public static Optional<UpstreamProject> findByLibrary(String stem) {
+  public static Optional<NativeLibraryProject> findByLibrary(String stem) {
     return PROJECTS.stream()
         .filter(project ->
             project.libraryStems.stream()
@@ -55,14 +56,15 @@ public record UpstreamProject(
         .findFirst();
   }
 
-  /// Finds a project by a user-supplied project, package or library name.
-  public static Optional<UpstreamProject> findByNameOrLibrary(ProjectName name) {
+  /// Finds a project by any name that a user might type: its own (`openssl`), a conda package's, or
+  /// a library's (`libssl`).
+  public static Optional<NativeLibraryProject> findByNameOrLibrary(ProjectName name) {
     return findByName(name.value()).or(() -> findByLibrary(name.value()));
   }
 
-  /// Returns true if a user-supplied name refers to this library package. For example, `libxml2`
-  /// matches `libxml2-16`, `openssl` matches `openssl-libs`, `postgresql` matches `libpq`, and
-  /// `libssl` matches `openssl`.
+  /// Returns true if `requestedName`, as typed by a user, refers to the package `packageName`. For
+  /// example, `libxml2` matches `libxml2-16`, `postgresql` matches `libpq`, and `libssl` matches
+  /// `openssl`.
   public static boolean matchesPackage(ProjectName requestedName, String packageName) {
     return ProjectName.normalize(packageName)
             .matches("(lib)?" + Pattern.quote(requestedName.value()) + "\\d*(-(libs|devel|\\d+))?")
@@ -71,7 +73,8 @@ public record UpstreamProject(
             .isPresent();
   }
 
-  /// Returns the project's CPE 2.3 names for a version, with the name in current use first.
+  /// Returns the IDs (CPE 2.3) under which vulnerability databases list this version of the
+  /// project. The current ID comes before any older ones.
   public List<String> cpes(String version) {
     String escapedVersion = version.replaceAll("[^\\w.-]", "\\\\$0");
     return cpeProducts.stream()

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class PublishedWheelPathsTest {
+final class PublishedWheelFileListTest {
   @Test
   void listsLibrariesBundledOnlyInPublishedWheel() {
-    PublishedWheelPaths publishedPaths =
-        new PublishedWheelPaths(
+    PublishedWheelFileList publishedPaths =
+        new PublishedWheelFileList(
             Stream.of(
                     "libbrotlidec-1a2b3c4d.so.1",
                     "libpng16-1a2b3c4d.so.16",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Randomly mutates the files in `.dist-info`. Validation must accept or reject each wheel, and
 /// never crash.
-class MutatedDistInfoTest {
+class DistInfoFuzzTest {
   private static final long SEED = 42;
   private static final int ROUNDS = 600;
   private static final String MUTATION_CHARACTERS = "\0\t\n\r \",.:;=[]/\\-\u0085\u00e9\u00ff19az";

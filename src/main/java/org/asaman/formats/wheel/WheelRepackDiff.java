@@ -23,28 +23,30 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Describes the differences between a wheel and its canonical form.
-final class CanonicalizationDiff {
-  /// asaman wrote the canonical archive itself, so reading it needs no limits.
+/// Describes what changed when a wheel was repacked deterministically, such as file order or
+/// timestamps.
+final class WheelRepackDiff {
+  /// Disables the ZIP size limits when reading the repacked wheel. asaman has just written that
+  /// file, so it is trusted.
   private static final ArchiveLimits NO_LIMITS =
       new ArchiveLimits(Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
 
-  /// A message lists at most this many names, and counts the rest.
+  /// A message lists at most this many file names, as in "a, b, c and 2 more".
   private static final int MAX_LISTED_NAMES = 3;
 
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
-  private final List<CanonicalizationChange> changes = new ArrayList<>();
+  private final List<WheelRepackChange> changes = new ArrayList<>();
 
-  private CanonicalizationDiff() {}
+  private WheelRepackDiff() {}
 
-  /// The entries for one file in the original and the canonical archive.
+  /// The ZIP entries of the same file before and after repacking.
   private record MemberPair(ZipMember original, ZipMember canonical) {}
 
   /// Returns the changes from `wheel` to `canonicalFile`, or an empty list if they are
   /// byte-identical.
-  static List<CanonicalizationChange> between(
+  static List<WheelRepackChange> between(
       ValidatedWheel wheel,
       Path canonicalFile,
       SortedMap<String, CanonicalSbom> sboms,
@@ -53,7 +55,7 @@ final class CanonicalizationDiff {
     if (Files.mismatch(wheel.file(), canonicalFile) < 0) {
       return List.of();
     }
-    CanonicalizationDiff diff = new CanonicalizationDiff();
+    WheelRepackDiff diff = new WheelRepackDiff();
     Map<String, ZipMember> oldMembersByName =
         wheel.members().stream().collect(Collectors.toMap(ZipMember::name, Function.identity()));
     List<ZipMember> newMembers;
@@ -71,7 +73,7 @@ final class CanonicalizationDiff {
             "sbom",
             "wrote the SBOM " + path + " canonically: " + String.join(", ", sbom.changes())));
     ZipMember oldRecord =
-        Objects.requireNonNull(oldMembersByName.get(RecordFile.path(wheel.distInfo())));
+        Objects.requireNonNull(oldMembersByName.get(WheelRecordFile.path(wheel.distInfo())));
     try (InputStream in = wheel.read(oldRecord)) {
       diff.compareRecord(in.readAllBytes(), newRecord, newMembers.size(), sboms.keySet());
     }
@@ -82,10 +84,11 @@ final class CanonicalizationDiff {
   }
 
   private void add(String id, String description) {
-    changes.add(new CanonicalizationChange(id, description));
+    changes.add(new WheelRepackChange(id, description));
   }
 
-  /// Records reordered files, and dropped folder entries and signatures.
+  /// Adds a change for each of these: files were reordered, folder entries were dropped, RECORD
+  /// signatures were dropped.
   private void compareMembers(List<ZipMember> oldMembers, List<String> newNames) {
     Set<String> retainedNames = Set.copyOf(newNames);
     if (!newNames.equals(
@@ -108,7 +111,8 @@ final class CanonicalizationDiff {
     }
   }
 
-  /// Records changes to timestamps, modes, compression, extra fields and data descriptors.
+  /// Adds the changes to ZIP headers: timestamps, modes, compression, extra fields and data
+  /// descriptors.
   private void compareHeaders(List<MemberPair> pairs) {
     List<MemberPair> timeChanges = pairsDifferingIn(pairs, ZipMember::modifiedTime);
     if (!timeChanges.isEmpty()) {
@@ -137,7 +141,8 @@ final class CanonicalizationDiff {
               oldMode == 0 ? "none" : String.format("%06o", oldMode),
               example.canonical().unixMode()));
     }
-    // Count only files with unchanged content. A rewritten RECORD is reported separately.
+    // A file counts as recompressed only if its content is unchanged. Files with new content, such
+    // as RECORD, are reported separately.
     List<MemberPair> recompressedFiles =
         pairsDifferingIn(pairs, member -> List.of(member.method(), member.compressedSize()))
             .stream()
@@ -173,7 +178,7 @@ final class CanonicalizationDiff {
     }
   }
 
-  /// Records how the original, valid RECORD differs from the canonical one.
+  /// Adds a change that describes how RECORD was rewritten, such as "lines sorted".
   ///
   /// @param rewrittenPaths the files whose content changed
   private void compareRecord(
@@ -181,13 +186,13 @@ final class CanonicalizationDiff {
     if (Arrays.equals(oldRecord, newRecord)) {
       return;
     }
-    List<RecordFile.Entry> oldEntries = RecordFile.parse(oldRecord, Integer.MAX_VALUE);
-    List<RecordFile.Entry> hashedEntries =
+    List<WheelRecordFile.Entry> oldEntries = WheelRecordFile.parse(oldRecord, Integer.MAX_VALUE);
+    List<WheelRecordFile.Entry> hashedEntries =
         oldEntries.stream().filter(entry -> !entry.hash().isEmpty()).toList();
-    Predicate<RecordFile.Entry> usesSha256 = entry -> entry.hash().startsWith("sha256=");
+    Predicate<WheelRecordFile.Entry> usesSha256 = entry -> entry.hash().startsWith("sha256=");
     List<String> differences = new ArrayList<>();
-    List<String> paths = oldEntries.stream().map(RecordFile.Entry::path).toList();
-    if (!paths.equals(paths.stream().sorted(RecordFile.UTF8_ORDER).toList())) {
+    List<String> paths = oldEntries.stream().map(WheelRecordFile.Entry::path).toList();
+    if (!paths.equals(paths.stream().sorted(WheelRecordFile.UTF8_ORDER).toList())) {
       differences.add("lines sorted");
     }
     if (oldEntries.size() > newEntryCount) {

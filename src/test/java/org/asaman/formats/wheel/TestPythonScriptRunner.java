@@ -10,9 +10,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Runs the system's `python3`, as the reference for what Python tools accept.
-final class ReferencePython {
-  private ReferencePython() {}
+/// Runs scripts with the system's `python3`, so that tests can compare asaman's behavior with
+/// Python's.
+final class TestPythonScriptRunner {
+  private TestPythonScriptRunner() {}
 
   /// Runs a Python script with `input` on stdin, and returns its combined stdout and stderr.
   static String run(String script, byte[] input, Path... arguments)

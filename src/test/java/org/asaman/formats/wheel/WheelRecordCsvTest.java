@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class RecordCsvTest {
+class WheelRecordCsvTest {
   private static final long SEED = 20260711;
 
   private static final String ALPHABET = "ab,\"' /\n\\\u00fc\t;";
@@ -31,13 +31,13 @@ class RecordCsvTest {
   }
 
   private static String toCsv(List<List<String>> rows) {
-    return rows.stream().map(RecordCsv::formatRow).collect(Collectors.joining());
+    return rows.stream().map(WheelRecordCsv::formatRow).collect(Collectors.joining());
   }
 
   @Test
   void roundTripsRandomRows() {
     List<List<String>> rows = randomRows();
-    assertThat(RecordCsv.parse(toCsv(rows), rows.size())).as("seed %d", SEED).isEqualTo(rows);
+    assertThat(WheelRecordCsv.parse(toCsv(rows), rows.size())).as("seed %d", SEED).isEqualTo(rows);
   }
 
   @Test
@@ -51,7 +51,7 @@ class RecordCsvTest {
         sys.stdout.buffer.write(out.getvalue().encode())
         """;
     String text = toCsv(randomRows());
-    assertThat(ReferencePython.run(script, text.getBytes(UTF_8)))
+    assertThat(TestPythonScriptRunner.run(script, text.getBytes(UTF_8)))
         .as("seed %d", SEED)
         .isEqualTo(text);
   }

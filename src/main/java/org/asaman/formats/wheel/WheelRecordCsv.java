@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 ///
 /// The parser rejects input that CSV readers disagree on: a quote in an unquoted field, text after
 /// a closing quote, and an unclosed quote.
-final class RecordCsv {
+final class WheelRecordCsv {
   private static final String QUOTED_FIELD_REGEX = "\"(?<quoted>[^\"]*+(?:\"\"[^\"]*+)*+)\"";
   private static final Pattern FIELD_PATTERN =
       Pattern.compile(
           "\\G(?:" + QUOTED_FIELD_REGEX + "|(?<plain>[^\",\r\n]*+))(?<end>,|\r?\n|\\z)");
 
-  private RecordCsv() {}
+  private WheelRecordCsv() {}
 
   /// Splits CSV text into rows of fields.
   ///
@@ -57,7 +57,7 @@ final class RecordCsv {
 
   /// Formats a row as Python's `csv` module does, with a trailing newline.
   static String formatRow(List<String> fields) {
-    return fields.stream().map(RecordCsv::quoteIfNeeded).collect(Collectors.joining(",", "", "\n"));
+    return fields.stream().map(WheelRecordCsv::quoteIfNeeded).collect(Collectors.joining(",", "", "\n"));
   }
 
   private static String quoteIfNeeded(String field) {
