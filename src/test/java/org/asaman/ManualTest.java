@@ -48,9 +48,9 @@ final class ManualTest {
             + Files.readString(Path.of("docs/decisions.md"));
     String readers =
         Files.readString(Path.of("src/main/java/org/asaman/formats/config/ConfigReader.java"))
-            + Files.readString(Path.of("src/main/java/org/asaman/formats/config/PackageTable.java"))
+            + Files.readString(Path.of("src/main/java/org/asaman/formats/config/PackageSettingsParser.java"))
             + Files.readString(
-                Path.of("src/main/java/org/asaman/formats/config/VerifyConfigReader.java"));
+                Path.of("src/main/java/org/asaman/formats/config/VerificationConfigReader.java"));
 
     assertThat(
             Pattern.compile("(?:rejectUnknownKeys\\(| TOP_LEVEL_KEYS =)([^;]*)")

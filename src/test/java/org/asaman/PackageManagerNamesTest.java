@@ -30,11 +30,11 @@ class PackageManagerNamesTest {
                   "BuildEnvironmentVariables",
                   "GeneratedSetup",
                   "Generator",
-                  "LocalProjects",
+                  "FirstPartyProjectDetector",
                   "Manifests",
                   "Project",
                   "StrayFile"),
-          "parses Poetry's constraint syntax", List.of("DependencyWalker"),
+          "parses Poetry's constraint syntax", List.of("LegacyLockDependencyWalker"),
           "recognizes the header of an exported requirements file", List.of("RequirementsReader"),
           "has examples in its help", List.of("ServeCommand"));
 

@@ -134,7 +134,7 @@ async def solve(channel: Channel, specs: list[str]) -> set[str]:
 
 
 async def choose(channel: Channel, requests: list[str]) -> set[str]:
-    """Solves for one build. `CondaRequirement` explains the kinds of requests, and `CondaSolution` those of the answer."""
+    """Solves for one build. `CondaRequirement` explains the kinds of requests, and `CondaSolverResult` those of the answer."""
     shared, tools, named, found, bounds, guessed = by_prefix(requests, "shared ", "tool ", "named ", "found ", "bound ", "guessed ")
     specs: list[str] = []
     chosen: dict[str, Any] = {}

@@ -37,27 +37,27 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "InstallText|(Poetry|Pipenv)FormatAdapter|RequirementsOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectory|git/CommitHistory|CachedClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxDiagnostics|Legacy\\w*|Program",
+              "InstallText|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxDiagnostics|Legacy\\w*|Program",
               ""),
           entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
           entry("sync/verify/\\w+", "verify"),
-          entry("asaman/sync/.+|InstallFilter", "sync"),
+          entry("asaman/sync/.+|PackageInstallFilter", "sync"),
           entry("LockUpdateOptions|UpgradeOption", "sync lock"),
           entry("SdistFinder", "sync build stress lock bundle"),
           entry("CanonicaliseCommand", "canonicalize"),
           entry("ReleaseText|RepairOptions|WheelWithBuildRecord|BuildService", "build"),
           entry(
-              "SourceOptions|RepairTools|BuildFixAdvisor|DistroPackageNames|PackagePlanner|ProjectPlanner",
+              "SourceOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageNames|RequirementsBuildPlanner|LocalProjectBuildPlanner",
               "build stress"),
           entry("ToolchainPlanner|TargetSystemFactory|ToolchainOption", "build stress lock"),
-          entry("RequirementsLocker|LockPlan|ProblemFormatter", "lock"),
+          entry("RequirementsLocker|LockUpdatePlan|ProblemFormatter", "lock"),
           entry(
-              "RequirementsInput|RequirementLine|InputFileCache|BuildPlanner|plan/packagemanager/\\w+",
+              "ApplicableRequirements|RequirementLine|InputFileCache|BuildPlanner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
           entry(
-              "execution/remote/\\w+|RemoteServerOptions|ActionRunner", "build stress lock serve"),
-          entry("SelectionOptions|OmittedPackages", "build stress lock bundle verify generate"),
+              "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner", "build stress lock serve"),
+          entry("SelectionOptions|UnselectedPackages", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
           entry("Verifier|InstalledCheck|WheelGroup|Cause|ResultText|AcceptOptions", "verify"),
