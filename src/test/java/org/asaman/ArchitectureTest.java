@@ -34,8 +34,8 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -182,7 +182,11 @@ class ArchitectureTest {
 
   @Test
   void onlyTheReaderAsksWhetherTheSettingsHaveSyncsTable() {
-    assertThat(CLASSES.get(ProjectConfig.class).getMethod("findSyncTable", Path.class).getAccessesToSelf())
+    assertThat(
+            CLASSES
+                .get(ProjectConfig.class)
+                .getMethod("findSyncTable", Path.class)
+                .getAccessesToSelf())
         .extracting(use -> use.getOriginOwner().getPackageName())
         .filteredOn(name -> name.startsWith(ROOT + ".sync"))
         .containsOnly(ROOT + ".sync.read");
@@ -273,7 +277,11 @@ class ArchitectureTest {
         .callMethod(Result.class, "compareTo", Enum.class)
         .orShould()
         .callMethod(
-            VerificationConfig.class, "findAllowEntry", Release.class, VerificationResultLabel.class, String.class)
+            VerificationConfig.class,
+            "findAllowEntry",
+            Release.class,
+            VerificationResultLabel.class,
+            String.class)
         .orShould()
         .callMethod(Result.class, "isAsGoodAs", Result.class)
         .check(CLASSES);

@@ -48,7 +48,8 @@ final class ManualTest {
             + Files.readString(Path.of("docs/decisions.md"));
     String readers =
         Files.readString(Path.of("src/main/java/org/asaman/formats/config/ConfigReader.java"))
-            + Files.readString(Path.of("src/main/java/org/asaman/formats/config/PackageSettingsParser.java"))
+            + Files.readString(
+                Path.of("src/main/java/org/asaman/formats/config/PackageSettingsParser.java"))
             + Files.readString(
                 Path.of("src/main/java/org/asaman/formats/config/VerificationConfigReader.java"));
 

@@ -17,14 +17,14 @@ import org.asaman.formats.archive.ArchiveFuzzTarget;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.AttestationRejectedException;
+import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.RequirementsParserFuzzTarget;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.formats.wheel.WheelRecordFuzzTarget;
 import org.asaman.formats.wheel.ValidatedWheel;
+import org.asaman.formats.wheel.WheelRecordFuzzTarget;
 import org.asaman.proof.compare.ElfFuzz;
 import org.asaman.proof.machine.MachineFuzz;
 import org.asaman.proof.project.ProjectFuzz;
@@ -137,7 +137,9 @@ enum Reader {
   private static void input(String name, byte[] data) throws IOException {
     DependencyFileReader reader =
         new DependencyFileReader(
-            Map.of(), () -> Map.of("python_version", "3.11"), GroupAndExtraSelection.BUILD_DEFAULTS);
+            Map.of(),
+            () -> Map.of("python_version", "3.11"),
+            GroupAndExtraSelection.BUILD_DEFAULTS);
     var _ = reader.read(write(name, data), new ArrayList<>());
   }
 }

@@ -51,7 +51,8 @@ public final class Answers {
       try {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
           HostFileCache files = HostFileCache.backedBy(store);
-          var _ = PythonInterpreter.probe("python3", environment, ProcessExecutionContext.HOST, files);
+          var _ =
+              PythonInterpreter.probe("python3", environment, ProcessExecutionContext.HOST, files);
           PythonDiscoveryTestHelper.probeAll(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));

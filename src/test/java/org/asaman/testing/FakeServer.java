@@ -51,8 +51,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
+import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.formats.digest.Digest;
 
 /// A server of the Remote Execution API on this machine, honest but for the faults that a test asks

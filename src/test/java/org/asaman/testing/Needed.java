@@ -44,6 +44,8 @@ public final class Needed {
   /// The indexes that this machine is configured to use.
   public static IndexConfiguration configuredIndex() {
     return PipConfiguration.of("python3", System.getenv())
-        .resolve(IndexOptionsFixture.DEFAULT, new DefaultIndexUrlSupplier(uv(), HostFileCache.disabled()));
+        .resolve(
+            IndexOptionsFixture.DEFAULT,
+            new DefaultIndexUrlSupplier(uv(), HostFileCache.disabled()));
   }
 }

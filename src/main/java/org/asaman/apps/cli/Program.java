@@ -41,9 +41,9 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SecretRedactor;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import picocli.CommandLine;
@@ -153,7 +153,8 @@ public final class Program implements CurrentProgram {
     for (List<String> line : generates ? List.of(words) : Legacy.translate(words, console)) {
       if (exitCode <= ExitCode.FAILED) {
         exitCode =
-            Math.max(exitCode, FileAccessTracker.run(() -> execute(new ArrayList<>(line), generates)));
+            Math.max(
+                exitCode, FileAccessTracker.run(() -> execute(new ArrayList<>(line), generates)));
       }
     }
     return exitCode;

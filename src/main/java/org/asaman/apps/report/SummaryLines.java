@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
@@ -216,7 +216,9 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
   private String total() {
     boolean one = counts.wheels() == 1;
     VerificationResultLabel best =
-        counts.screened() > 0 || run.coverage().quick() ? VerificationResultLabel.TRACED : VerificationResultLabel.MATCH;
+        counts.screened() > 0 || run.coverage().quick()
+            ? VerificationResultLabel.TRACED
+            : VerificationResultLabel.MATCH;
     long good = counts.with(best);
     long copied = all().filter(wheel -> wheel.outcome().timesCopied()).count();
     String times = copied == 0 ? "" : " (" + copied + " except for timestamps)";
@@ -335,7 +337,9 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
   }
 
   private void allowed(
-      VerificationResult wheel, VerificationResultLabel word, VerificationConfig.AllowEntry exception) {
+      VerificationResult wheel,
+      VerificationResultLabel word,
+      VerificationConfig.AllowEntry exception) {
     once("allowed: %s: %s (%s)".formatted(wheel.subject(), word, exception.reason()));
   }
 

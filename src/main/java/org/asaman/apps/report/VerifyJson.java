@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.PathGlob;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.LinkOutcome;
@@ -74,7 +74,10 @@ public final class VerifyJson {
 
   /// @param wheels their places in the list of wheels
   record GroupJson(
-      List<Integer> wheels, VerificationResultLabel outcome, String summary, List<Preview.Line> preview) {
+      List<Integer> wheels,
+      VerificationResultLabel outcome,
+      String summary,
+      List<Preview.Line> preview) {
     static GroupJson of(WheelGroup group, Map<DecidedWheel, Integer> places) {
       return new GroupJson(
           group.wheels().stream().map(wheel -> places.getOrDefault(wheel, 0)).toList(),

@@ -56,8 +56,9 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
     }
     report
         .withoutSdist()
-        .ifPresent(
-            line -> out.accept(("%-" + wordWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
+        .ifPresent(line ->
+            out.accept(
+                ("%-" + wordWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
     if (!quiet) {
       advise(Advice.on(report.failures()));
     }

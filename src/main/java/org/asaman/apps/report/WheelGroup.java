@@ -155,9 +155,13 @@ public record WheelGroup(
   }
 
   private boolean differs() {
-    return Set.of(VerificationResultLabel.DIFFERS, VerificationResultLabel.UNEXPLAINED, VerificationResultLabel.REPOSITORY_DIFFERS)
+    return Set.of(
+                VerificationResultLabel.DIFFERS,
+                VerificationResultLabel.UNEXPLAINED,
+                VerificationResultLabel.REPOSITORY_DIFFERS)
             .contains(word)
-        || (word == VerificationResultLabel.UNKNOWN && !first().deepestCheck().withoutNotes().isEmpty());
+        || (word == VerificationResultLabel.UNKNOWN
+            && !first().deepestCheck().withoutNotes().isEmpty());
   }
 
   VerificationResult first() {

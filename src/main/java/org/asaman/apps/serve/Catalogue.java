@@ -12,14 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexProjectPage;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.proof.model.Dependency;
 
 /// What this index offers: the files of the one behind it, and wheels that were built here.
@@ -158,8 +158,7 @@ final class Catalogue {
                     .orElse(file))
             .toList();
     IndexProjectPage project =
-        withBuilt(
-            new IndexProjectPage(listed.name(), listed.location(), hashed, listed.status()));
+        withBuilt(new IndexProjectPage(listed.name(), listed.location(), hashed, listed.status()));
     return new Offer(
         project, known, unproven.objections(project, known), new ConcurrentHashMap<>());
   }

@@ -74,7 +74,10 @@ record Pages(
         rules,
         "/style.css",
         (_, answer) ->
-            Answers.send(answer, "text/css", Page.style() + ClasspathResources.text("apps/serve/serve.css")));
+            Answers.send(
+                answer,
+                "text/css",
+                Page.style() + ClasspathResources.text("apps/serve/serve.css")));
     IndexServer.get(
         rules,
         "/live.js",

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexProjectPage;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -178,7 +178,8 @@ record ProjectPage(byte[] packed, String tag) {
         + attribute("data-yanked", yanked(file, yanked))
         + attribute("data-core-metadata", file.metadataHash().map(ProjectPage::pair))
         + attribute(
-            "data-provenance", file.provenance().flatMap(PackageIndexClient::publicUrl).map(URI::toString))
+            "data-provenance",
+            file.provenance().flatMap(PackageIndexClient::publicUrl).map(URI::toString))
         + ">"
         + escaped(file.filename())
         + "</a><br>\n";

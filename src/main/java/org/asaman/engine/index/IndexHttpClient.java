@@ -161,12 +161,14 @@ public final class IndexHttpClient {
   /// Fetches a page of download links, even over plain HTTP. The page may have been tampered with,
   /// so the caller must check downloads against hashes that it already knows.
   Optional<IndexPageReader.Listing> fetchUntrustedPage(URI url, int maxBytes) {
-    return requestPage(url, new IndexPageReader(FilenameVersionFilter.ALL, Map.of(), maxBytes), () -> true);
+    return requestPage(
+        url, new IndexPageReader(FilenameVersionFilter.ALL, Map.of(), maxBytes), () -> true);
   }
 
   private Optional<IndexPageReader.Listing> requestPage(
       URI url, IndexPageReader reader, BooleanSupplier forbiddenIsMissing) {
-    Set<Integer> ignoredStatuses = configuration.indexSelector().authPolicyFor(url).ignoredStatuses();
+    Set<Integer> ignoredStatuses =
+        configuration.indexSelector().authPolicyFor(url).ignoredStatuses();
     return get(
         url,
         new Request<>() {
@@ -197,7 +199,8 @@ public final class IndexHttpClient {
   }
 
   private boolean isTrustedHost(URI url) {
-    return ServerCertificateVerifier.isTrustedHost(configuration.trustedHosts(), url.getHost(), Urls.port(url));
+    return ServerCertificateVerifier.isTrustedHost(
+        configuration.trustedHosts(), url.getHost(), Urls.port(url));
   }
 
   /// Returns the user's credentials for a URL, as the value of an `Authorization` header.

@@ -130,7 +130,8 @@ record IndexPageReader(
           withRevalidationHeaders(
               versionFilter.matchesAny(listing.files())
                   ? listing
-                  : parsePage(response.url(), body, mediaType, contentType, FilenameVersionFilter.ALL),
+                  : parsePage(
+                      response.url(), body, mediaType, contentType, FilenameVersionFilter.ALL),
               response));
     } catch (IllegalArgumentException | JacksonException e) {
       String reason = e instanceof JacksonException ? "not JSON" : e.getMessage();
@@ -140,7 +141,11 @@ record IndexPageReader(
   }
 
   private static Listing parsePage(
-      URI pageUrl, byte[] body, String mediaType, String contentType, FilenameVersionFilter versionFilter)
+      URI pageUrl,
+      byte[] body,
+      String mediaType,
+      String contentType,
+      FilenameVersionFilter versionFilter)
       throws IOException {
     return mediaType.endsWith("json")
         ? parseJson(pageUrl, body, versionFilter)

@@ -14,9 +14,9 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -48,7 +48,8 @@ public final class LockedDistributionVerifier {
 
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  public LockedDistributionVerifier(CacheStore store, PackageIndexClient index, ProgressListener listener) {
+  public LockedDistributionVerifier(
+      CacheStore store, PackageIndexClient index, ProgressListener listener) {
     this.store = store;
     this.index = index;
     this.listener = listener;
@@ -60,7 +61,11 @@ public final class LockedDistributionVerifier {
   /// @param release the project and version that `pinFile` claims for it
   /// @param url the download URL in `pinFile`, if any
   public record Pin(
-      PinnedBuildInputsFile pinFile, Release release, String filename, Digest digest, Optional<URI> url) {
+      PinnedBuildInputsFile pinFile,
+      Release release,
+      String filename,
+      Digest digest,
+      Optional<URI> url) {
     boolean isWheel() {
       return ArchiveFileExtensions.isWheel(filename);
     }
@@ -95,7 +100,9 @@ public final class LockedDistributionVerifier {
         store
             .findDigest(cacheKey(pin, index.describeLocations()))
             .or(() ->
-                index.isIndexDisabled() ? store.findDigest(cacheKey(pin, ANY_INDEX)) : Optional.empty())
+                index.isIndexDisabled()
+                    ? store.findDigest(cacheKey(pin, ANY_INDEX))
+                    : Optional.empty())
             .filter(_ -> !pin.pinFile().strict());
     if (confirmedDigest.equals(Optional.of(pin.digest()))) {
       return;

@@ -12,9 +12,9 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.MachineSetupException;
 
 /// An HTTP server on 127.0.0.1 for subprocesses such as uv, so that asaman can make their index
 /// requests for them. Its URLs start with a random secret, which keeps other users of the machine

@@ -34,9 +34,9 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -237,7 +237,9 @@ public final class PackageIndexClient {
       return true;
     }
     listingCache.putIfAbsent(
-        name, new Lazy<>(() -> page.map(listing -> saveHeadersAndCreateListing(soleIndex.get(), name, listing))));
+        name,
+        new Lazy<>(() ->
+            page.map(listing -> saveHeadersAndCreateListing(soleIndex.get(), name, listing))));
     return false;
   }
 
@@ -403,7 +405,8 @@ public final class PackageIndexClient {
   ///
   /// @param onInvalid receives the reason why a listed attestation cannot be used
   /// @throws AsamanException if the server keeps failing
-  public Optional<PublisherAttestation> fetchAttestation(DistributionFile file, Consumer<String> onInvalid) {
+  public Optional<PublisherAttestation> fetchAttestation(
+      DistributionFile file, Consumer<String> onInvalid) {
     try {
       return file.provenance()
           .map(url ->
@@ -610,8 +613,7 @@ public final class PackageIndexClient {
                     first.status().or(next::status)));
   }
 
-  private Optional<IndexProjectPage> fetchFirstListing(
-      ProjectName name, List<IndexUrl> indexes) {
+  private Optional<IndexProjectPage> fetchFirstListing(ProjectName name, List<IndexUrl> indexes) {
     for (IndexUrl index : indexes) {
       if (index.flat()) {
         List<DistributionFile> files =
@@ -662,7 +664,8 @@ public final class PackageIndexClient {
     // If the request for the index's root page fails too, ignore that error. The user should see
     // the 403 for the project's page.
     return ExceptionTranslator.tryGet(() ->
-            (indexesFor(name).size() > 1 && httpClient.get().authorizationFor(index.url()).isEmpty())
+            (indexesFor(name).size() > 1
+                    && httpClient.get().authorizationFor(index.url()).isEmpty())
                 || fetchBytes(index.url(), 0).isPresent())
         .orElse(false);
   }

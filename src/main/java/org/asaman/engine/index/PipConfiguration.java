@@ -15,8 +15,8 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -43,7 +43,9 @@ public final class PipConfiguration {
   /// Reads the pip configuration of a Python interpreter. If that interpreter has neither pip nor a
   /// `pip.conf`, reads the configuration of the `python3` on PATH instead.
   public static PipConfiguration of(
-      Optional<PythonInterpreter> python, Map<String, String> environment, HostFileCache fileCache) {
+      Optional<PythonInterpreter> python,
+      Map<String, String> environment,
+      HostFileCache fileCache) {
     return new PipConfiguration(
         python
             .filter(interpreter ->
@@ -66,8 +68,8 @@ public final class PipConfiguration {
   private static Optional<PythonInterpreter> findPython(
       String python, Map<String, String> environment, HostFileCache fileCache) {
     // A missing interpreter is not an error: pip's user and system configuration files still apply.
-    return ExceptionTranslator.tryGet(
-        () -> PythonInterpreter.probe(python, environment, ProcessExecutionContext.HOST, fileCache));
+    return ExceptionTranslator.tryGet(() ->
+        PythonInterpreter.probe(python, environment, ProcessExecutionContext.HOST, fileCache));
   }
 
   private static Path pipDirectory(PythonInterpreter python) {
@@ -94,7 +96,8 @@ public final class PipConfiguration {
               : options.configuredIndexes()) {
         if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
           defaultIndexes(options, publicIndex).forEach(index -> sources.add(source.withUrl(index)));
-        } else if (source.role() == ConfiguredPackageIndex.Role.MAIN && options.index().isPresent()) {
+        } else if (source.role() == ConfiguredPackageIndex.Role.MAIN
+            && options.index().isPresent()) {
           sources.add(source.credentialsOnly().withPinnedPackages(source.pinnedPackages()));
         } else {
           sources.add(source);
@@ -105,7 +108,8 @@ public final class PipConfiguration {
     IndexConfiguration configuration = toIndexConfiguration(List.of()).withOptions(options);
     List<IndexUrl> generalIndexes =
         new ArrayList<>(
-            indexSelector.indexesMatching(source -> source.role() != ConfiguredPackageIndex.Role.EXPLICIT));
+            indexSelector.indexesMatching(
+                source -> source.role() != ConfiguredPackageIndex.Role.EXPLICIT));
     generalIndexes.addAll(configuration.indexes());
     boolean isKeyringDisabled = settings.value("keyring-provider").equals(Optional.of("disabled"));
     return configuration.withRouting(

@@ -25,7 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param repository the repository URL in the signing certificate, or else one derived from the
 ///   publisher
 /// @param commit the commit that triggered the publishing workflow
-public record PublisherAttestation(String publisher, Optional<String> repository, Optional<String> commit) {
+public record PublisherAttestation(
+    String publisher, Optional<String> repository, Optional<String> commit) {
   // The OIDs of Sigstore's certificate extensions "Source Repository URI" and "Source Repository
   // Digest".
   private static final String REPOSITORY_OID = "1.3.6.1.4.1.57264.1.12";

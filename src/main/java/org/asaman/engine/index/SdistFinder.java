@@ -19,8 +19,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Selects the sdist that satisfies a requirement, and downloads it.
 public record SdistFinder(PackageIndexClient index) {
@@ -156,7 +156,8 @@ public record SdistFinder(PackageIndexClient index) {
   /// Returns true if a `requires-python` specifier allows the version. As in pip, an invalid
   /// specifier allows every version.
   public static boolean allowsPython(String requiresPython, Version python) {
-    return ExceptionTranslator.tryParse(() -> VersionSpecifierSet.parse(requiresPython).contains(python))
+    return ExceptionTranslator.tryParse(
+            () -> VersionSpecifierSet.parse(requiresPython).contains(python))
         .orElse(true);
   }
 

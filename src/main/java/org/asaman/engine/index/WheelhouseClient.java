@@ -11,16 +11,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Backoff;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -45,7 +45,8 @@ public final class WheelhouseClient {
   private final Lazy<IndexHttpClient> httpClient;
   private final CacheStore store;
   private final ProgressListener listener;
-  private final ComputeOnceMap<ProjectName, List<DistributionFile>> projectPages = new ComputeOnceMap<>();
+  private final ComputeOnceMap<ProjectName, List<DistributionFile>> projectPages =
+      new ComputeOnceMap<>();
   private final Lazy<List<DistributionFile>> rootListing = new Lazy<>(this::listRoot);
 
   /// Holds the error once the server has turned out to be unreachable or to reject the credentials.

@@ -18,21 +18,21 @@ import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.PackageBuildPipeline;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
@@ -145,7 +145,9 @@ public final class BuildRequirementPinner {
     private final Optional<Instant> latestLockedUpload;
 
     PinningSteps(
-        List<PackageBuildPlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload) {
+        List<PackageBuildPlan> plans,
+        RequestedBuilds builds,
+        Optional<Instant> latestLockedUpload) {
       this.plans = plans;
       this.builds = builds;
       this.latestLockedUpload = latestLockedUpload;

@@ -14,7 +14,9 @@ public record LockAndBuildResult(Optional<BuildLock> lock, List<PackageBuildOutc
   /// Returns the new build lock. If any package failed, throws with all of the failures.
   public BuildLock lockOrThrow() {
     AsamanException.throwIfAny(
-        PackageBuildOutcome.failures(outcomes).stream().map(PackageBuildOutcome.Failed::problem).toList());
+        PackageBuildOutcome.failures(outcomes).stream()
+            .map(PackageBuildOutcome.Failed::problem)
+            .toList());
     return lock.orElseThrow();
   }
 }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.wheel.BuildToolSelector;
-import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.PackageSourcePreparer;
+import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -20,9 +20,9 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -31,8 +31,8 @@ import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
@@ -182,8 +182,8 @@ public final class OfflineBundleDownloader {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private ValueOrProblem<Integer> addCrates(PackageBuildPlan packagePlan, PinnedBuildInputsFile pinFile)
-      throws InterruptedException {
+  private ValueOrProblem<Integer> addCrates(
+      PackageBuildPlan packagePlan, PinnedBuildInputsFile pinFile) throws InterruptedException {
     LockedPackage entry = lockEntry(packagePlan);
     return ValueOrProblem.capture(
         packagePlan.sdistRequest().subject(),

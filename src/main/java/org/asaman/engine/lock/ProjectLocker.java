@@ -9,18 +9,18 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
-import org.asaman.engine.build.wheel.LockedBuildTools;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.build.wheel.LockedBuildTools;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
-import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
+import org.asaman.engine.plan.LockFreshness;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -107,7 +107,9 @@ public record ProjectLocker(
   }
 
   private boolean isLockValid(
-      LocalProjectBuildPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ExcludeNewerCutoff cutoff)
+      LocalProjectBuildPlan plan,
+      ProjectSdistBuilder.ProjectSnapshot folder,
+      ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
     // A change of compilers alone does not invalidate the pinned build tools.

@@ -20,11 +20,11 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.formats.problem.AsamanException;
@@ -44,7 +44,9 @@ public final class RequirementsLocker {
   private final PublishedWheelDownloader wheelDownloader;
 
   public RequirementsLocker(
-      LockUpdatePlan plan, BuildRequirementPinner pinner, PublishedWheelDownloader wheelDownloader) {
+      LockUpdatePlan plan,
+      BuildRequirementPinner pinner,
+      PublishedWheelDownloader wheelDownloader) {
     this.plan = plan;
     this.pinner = pinner;
     this.wheelDownloader = wheelDownloader;
@@ -144,7 +146,8 @@ public final class RequirementsLocker {
   }
 
   private BuildLock assembleLock(List<DistributionFile> publishedWheels) {
-    SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>(plan.oldBuildRequirements());
+    SortedMap<Release, LockedBuildRequirement> requirements =
+        new TreeMap<>(plan.oldBuildRequirements());
     pinner
         .requirements()
         .forEach((release, requirement) ->

@@ -3,8 +3,8 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -21,7 +21,8 @@ public sealed interface BuildPinSource {
   record None() implements BuildPinSource {}
 
   /// The versions come from the package's entry in asaman's lock file.
-  record Locked(PinnedBuildInputsFile pinFile, BuildLock lock, LockedPackage entry) implements BuildPinSource {
+  record Locked(PinnedBuildInputsFile pinFile, BuildLock lock, LockedPackage entry)
+      implements BuildPinSource {
     public Path file() {
       return pinFile.path();
     }

@@ -55,7 +55,9 @@ public record BuildPlanner(
     TargetSystemFactory systemFactory,
     ProgressListener listener) {
   public BuildPlanner(
-      ProcessWideBuildContext context, GroupAndExtraSelection selection, ProgressListener listener) {
+      ProcessWideBuildContext context,
+      GroupAndExtraSelection selection,
+      ProgressListener listener) {
     this(
         context,
         new InputFileCache(context.environment(), selection),
@@ -131,7 +133,8 @@ public record BuildPlanner(
             request.projects().stream()
                 .map(folder ->
                     new LocalProjectBuildPlanner(plan, inputFiles, listener)
-                        .planBuild(folder, readInstallerConfig(plan, folder), request.lockRequiredBy()))
+                        .planBuild(
+                            folder, readInstallerConfig(plan, folder), request.lockRequiredBy()))
                 .toList());
     return withToolchain(
         completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
@@ -248,7 +251,9 @@ public record BuildPlanner(
   /// Returns a plan for each Python that `asaman verify` may use. Takes the index options from
   /// `input`, instead of reading the request's files.
   public List<BuildPlan> planVerification(
-      BuildRequest request, ApplicableRequirements input, VerificationPythonFinder.Scope pythonScope) {
+      BuildRequest request,
+      ApplicableRequirements input,
+      VerificationPythonFinder.Scope pythonScope) {
     return planVerification(
         request.withOnlyInputs(List.of(), List.of()),
         pythonScope,
@@ -371,7 +376,8 @@ public record BuildPlanner(
 
   /// Returns clients for the package indexes that `inputs` configure. The Python to build for need
   /// not be installed.
-  public PackageIndexClients indexClients(BuildRequest request, List<ApplicableRequirements> inputs) {
+  public PackageIndexClients indexClients(
+      BuildRequest request, List<ApplicableRequirements> inputs) {
     return PackageIndexClients.of(
         createBasePlan(request, systemFactory.openHost(request), inputs), context, listener);
   }
@@ -481,7 +487,8 @@ public record BuildPlanner(
         request
             .index()
             .forSdists(
-                requirementsFiles, ConfiguredIndexCollector.collect(request, lines, context, markers));
+                requirementsFiles,
+                ConfiguredIndexCollector.collect(request, lines, context, markers));
     return request
         .packages()
         .syncSettings()

@@ -32,7 +32,8 @@ final class ConfiguredIndexCollector {
     if (request.index().noIndex() || request.bundle().isPresent()) {
       return List.of();
     }
-    DefaultIndexUrlSupplier defaultIndex = new DefaultIndexUrlSupplier(context.uv(), context.hostFileCache());
+    DefaultIndexUrlSupplier defaultIndex =
+        new DefaultIndexUrlSupplier(context.uv(), context.hostFileCache());
     List<Path> files = new ArrayList<>();
     request.requirements().stream()
         .map(DependencyFileReader::withStandardLockName)
@@ -58,7 +59,8 @@ final class ConfiguredIndexCollector {
 
   /// Returns true if the index URL points to this `asaman serve` process. Projects list the server
   /// as their index, and it must not send requests to itself.
-  private static boolean isThisServer(ConfiguredPackageIndex configuredIndex, OptionalInt serverPort) {
+  private static boolean isThisServer(
+      ConfiguredPackageIndex configuredIndex, OptionalInt serverPort) {
     return configuredIndex
         .index()
         .map(IndexUrl::url)

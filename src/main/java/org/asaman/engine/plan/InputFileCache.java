@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
@@ -43,7 +43,8 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// Caches parsed requirements files, lock files and settings, so that one command parses each file
 /// only once.
 public final class InputFileCache {
-  private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles =
+      new ComputeOnceMap<>();
   private final ComputeOnceMap<Path, ProjectConfig> configs = new ComputeOnceMap<>();
   private final ComputeOnceMap<Path, BuildLock> bundleLocks = new ComputeOnceMap<>();
   private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();
@@ -83,13 +84,16 @@ public final class InputFileCache {
 
   public LazyLock lockOf(Path requirements) {
     return cachedLock(
-        new PinnedBuildInputsFile(BuildLockFile.pathFor(requirements), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
+        new PinnedBuildInputsFile(
+            BuildLockFile.pathFor(requirements), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
         requirements);
   }
 
   LazyLock lockOfProject(Path folder) {
     return cachedLock(
-        new PinnedBuildInputsFile(BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK), folder);
+        new PinnedBuildInputsFile(
+            BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK),
+        folder);
   }
 
   private LazyLock cachedLock(PinnedBuildInputsFile pinFile, Path input) {
@@ -111,7 +115,8 @@ public final class InputFileCache {
   /// Writes a build lock and evicts it from this cache, so that later plans see the new content.
   ///
   /// @return true if the file changed
-  public boolean writeLock(MultiTargetBuildLock lock, PackageSelection packageSelection, Path file) {
+  public boolean writeLock(
+      MultiTargetBuildLock lock, PackageSelection packageSelection, Path file) {
     locks.remove(file);
     return BuildLockFile.write(lock, packageSelection, file);
   }
@@ -228,7 +233,8 @@ public final class InputFileCache {
                 ? InstallerConfig.NONE
                 : new InstallerConfigReader(path, lines, environment, markers)
                     .read(config, file.optionLines(), input.nonIndexPackages());
-        inputs.add(new ApplicableRequirements(path, file, lines, config, input.omissions(), installer));
+        inputs.add(
+            new ApplicableRequirements(path, file, lines, config, input.omissions(), installer));
       } catch (AsamanException e) {
         problems.add(e.problem());
       }

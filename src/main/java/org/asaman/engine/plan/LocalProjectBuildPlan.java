@@ -30,11 +30,13 @@ public record LocalProjectBuildPlan(
   /// possible.
   static LocalProjectBuildPlan forLocking(
       Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
-    return new LocalProjectBuildPlan(folder, installer, oldLock, Optional.empty(), /* strict= */ false);
+    return new LocalProjectBuildPlan(
+        folder, installer, oldLock, Optional.empty(), /* strict= */ false);
   }
 
   public PinnedBuildInputsFile pinFile() {
-    return new PinnedBuildInputsFile(BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
+    return new PinnedBuildInputsFile(
+        BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
   }
 
   /// Returns the project's pip or uv settings: those saved in its lock file if it has one, and the
@@ -46,6 +48,7 @@ public record LocalProjectBuildPlan(
 
   public InstallerBuildSettings currentInstallerSettings() {
     return installer.forPackage(
-        FirstPartyProjectDetector.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
+        FirstPartyProjectDetector.readName(folder)
+            .orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
   }
 }

@@ -15,11 +15,13 @@ import org.asaman.formats.problem.AsamanException;
 
 /// Plans the build of a local project folder. Checks that the project's lock file matches the
 /// current Python and options.
-record LocalProjectBuildPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressListener listener) {
+record LocalProjectBuildPlanner(
+    BuildPlan buildPlan, InputFileCache inputFiles, ProgressListener listener) {
   /// Plans a build, using the project's build lock if it has one.
   ///
   /// @param lockRequiredBy the option or command that makes the lock mandatory, if any
-  LocalProjectBuildPlan planBuild(Path folder, InstallerConfig installer, Optional<String> lockRequiredBy) {
+  LocalProjectBuildPlan planBuild(
+      Path folder, InstallerConfig installer, Optional<String> lockRequiredBy) {
     return plan(folder, installer, lockRequiredBy, /* strict= */ false);
   }
 

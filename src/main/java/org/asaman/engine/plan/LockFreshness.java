@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedBuildRequirement;
-import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
@@ -29,8 +29,8 @@ import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -117,13 +117,14 @@ public record LockFreshness(
                         || lockOptions.targets().equals(multiTargetLock.targets()))))
         .ifPresent(configuredOptions ->
             freshness.addDifference(
-                Reason.LOCK_OPTIONS, "it is for " + lockOptions + "; you chose " + configuredOptions));
+                Reason.LOCK_OPTIONS,
+                "it is for " + lockOptions + "; you chose " + configuredOptions));
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
       freshness.compareConfiguredToolchain(input.config());
     }
     freshness.compareRequirements(input, request.packages(), python.target());
-    freshness.entries.forEach(
-        (line, entry) -> freshness.compareEntry(entry, Optional.of(line), input, request.settings()));
+    freshness.entries.forEach((line, entry) ->
+        freshness.compareEntry(entry, Optional.of(line), input, request.settings()));
     freshness.lock.packages().values().stream()
         .filter(entry -> !entry.requested())
         .forEach(tool -> freshness.compareEntry(tool, Optional.empty(), input, request.settings()));
@@ -131,7 +132,8 @@ public record LockFreshness(
   }
 
   /// Compares the build lock of a local project with the current Python and settings.
-  public static LockFreshness of(LocalProjectBuildPlan project, PythonInterpreter python, BuildSettings settings) {
+  public static LockFreshness of(
+      LocalProjectBuildPlan project, PythonInterpreter python, BuildSettings settings) {
     LockFreshness freshness =
         comparePythonAndToolchain(
             project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
@@ -163,7 +165,11 @@ public record LockFreshness(
   /// `toleratedReasons`, such as changed pip or uv settings, do not block a build.
   public void requireUsable(PinnedBuildInputsFile file) {
     Set<Reason> toleratedReasons =
-        EnumSet.of(Reason.UNSELECTED, Reason.PUBLISHED_WHEELS, Reason.INSTALLER_SETTINGS, Reason.CUTOFF_DATE);
+        EnumSet.of(
+            Reason.UNSELECTED,
+            Reason.PUBLISHED_WHEELS,
+            Reason.INSTALLER_SETTINGS,
+            Reason.CUTOFF_DATE);
     AsamanException.throwIfAny(
         differences.stream()
             .filter(difference -> !toleratedReasons.contains(difference.reason()))
@@ -211,7 +217,8 @@ public record LockFreshness(
                 wheel -> publishedWheels.put(line, wheel),
                 () ->
                     addDifference(
-                        Reason.PUBLISHED_WHEELS, "it lacks the published wheel of " + line.target()));
+                        Reason.PUBLISHED_WHEELS,
+                        "it lacks the published wheel of " + line.target()));
         continue;
       }
       List<LockedPackage> candidates =
@@ -292,7 +299,8 @@ public record LockFreshness(
   /// Checks a build tool that is locked as a prebuilt wheel despite `build-deps = "source"`.
   /// Records a difference unless the user's settings permit this exception. The lock alone cannot
   /// grant it.
-  private void checkBinaryAllowed(LockedPackage entry, LockedBuildRequirement tool, ProjectConfig config) {
+  private void checkBinaryAllowed(
+      LockedPackage entry, LockedBuildRequirement tool, ProjectConfig config) {
     boolean isSeed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
     if (!(isSeed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
       addDifference(

@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
@@ -153,7 +153,8 @@ public record LockUpdatePlan(
                 line,
                 isUpgraded
                     ? Optional.empty()
-                    : freshnessIfReusable.map(lockFreshness -> lockFreshness.publishedWheels().get(line)),
+                    : freshnessIfReusable.map(
+                        lockFreshness -> lockFreshness.publishedWheels().get(line)),
                 Optional.of(lockFile.file())));
       } else {
         Optional<BuildPinSource.Locked> pins =

@@ -7,17 +7,20 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Describes one package to build: where to get its sdist, and where the versions of its build
 /// tools come from.
-public record PackageBuildPlan(SdistFetchRequest sdistRequest, BuildPinSource pins, InstallerConfig installer) {
+public record PackageBuildPlan(
+    SdistFetchRequest sdistRequest, BuildPinSource pins, InstallerConfig installer) {
   public PackageBuildPlan(
-      SdistFetchRequest sdistRequest, Optional<BuildPinSource.Locked> lockedPins, InstallerConfig installer) {
+      SdistFetchRequest sdistRequest,
+      Optional<BuildPinSource.Locked> lockedPins,
+      InstallerConfig installer) {
     this(
         sdistRequest,
         lockedPins.map(BuildPinSource.class::cast).orElseGet(BuildPinSource.None::new),
@@ -36,7 +39,9 @@ public record PackageBuildPlan(SdistFetchRequest sdistRequest, BuildPinSource pi
   }
 
   public Optional<BuildPinSource.Locked> lockedPins() {
-    return pins instanceof BuildPinSource.Locked lockedPins ? Optional.of(lockedPins) : Optional.empty();
+    return pins instanceof BuildPinSource.Locked lockedPins
+        ? Optional.of(lockedPins)
+        : Optional.empty();
   }
 
   /// Returns a plan to build one of this package's build tools from source. The tool must have an

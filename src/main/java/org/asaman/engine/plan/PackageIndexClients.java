@@ -5,8 +5,8 @@ import java.util.function.Function;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
@@ -22,7 +22,8 @@ public record PackageIndexClients(
     PackageIndexClient toolIndex,
     Lazy<IndexConfiguration> configuration,
     UvRunner uv) {
-  public static PackageIndexClients of(BuildPlan plan, ProcessWideBuildContext context, ProgressListener listener) {
+  public static PackageIndexClients of(
+      BuildPlan plan, ProcessWideBuildContext context, ProgressListener listener) {
     return of(plan, hostPython(plan), context, listener);
   }
 

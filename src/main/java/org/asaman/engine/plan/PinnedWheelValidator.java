@@ -43,7 +43,9 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   ///
   /// @param pythons the interpreters on this machine, with the default one first
   public void requireBestMatch(
-      PinnedBuildInputsFile file, Supplier<List<PythonInterpreter>> pythons, Supplier<PackageIndexClient> index) {
+      PinnedBuildInputsFile file,
+      Supplier<List<PythonInterpreter>> pythons,
+      Supplier<PackageIndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> selectors =
         candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
@@ -82,7 +84,8 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   /// Throws if the wheel was renamed, meaning that the index lists its hash under another file
   /// name. Only the index can reveal this. A requirements file has no file names, and
   /// `--find-links` may serve the renamed copy.
-  private void requireFilenameMatchesIndex(PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
+  private void requireFilenameMatchesIndex(
+      PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
     List<String> filenames =
         index.findProjectOnIndex(release.name()).stream()
             .flatMap(project -> project.files().stream())
@@ -128,8 +131,8 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
                 Comparator.comparing(
                     python -> python.isFreeThreaded() != lockedPython.freeThreaded()))
             .map(SupportedWheelTags::of)
-            .orElseGet(
-                () -> SupportedWheelTags.of(pythons.get().getFirst()).withPython(lockedPython.name()));
+            .orElseGet(() ->
+                SupportedWheelTags.of(pythons.get().getFirst()).withPython(lockedPython.name()));
     return Stream.concat(Stream.of(hostTags), hostTags.acrossOsReleases());
   }
 }

@@ -85,7 +85,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return selectedPython;
   }
 
-  private static PythonInterpreter findBestMatch(RequestedPythonVersion request, List<PythonInterpreter> candidates) {
+  private static PythonInterpreter findBestMatch(
+      RequestedPythonVersion request, List<PythonInterpreter> candidates) {
     return candidates.stream()
         .filter(request::accepts)
         .min(Comparator.comparing(python -> !python.version().equals(request.version())))
@@ -110,7 +111,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
             .orElse(".venv");
     folders.stream()
         .limit(DependencyFileReader.isLock(input) ? 1 : folders.size())
-        .flatMap(folder -> RequestedPythonVersion.fromVirtualEnvironment(folder.resolve(venvName)).stream())
+        .flatMap(folder ->
+            RequestedPythonVersion.fromVirtualEnvironment(folder.resolve(venvName)).stream())
         .findFirst()
         .ifPresent(requests::add);
     DependencyFileReader.preferredPython(input)
@@ -169,7 +171,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
         .filter(folder ->
-            Stream.of(".git", "pyproject.toml").map(folder::resolve).anyMatch(FileAccessTracker::exists))
+            Stream.of(".git", "pyproject.toml")
+                .map(folder::resolve)
+                .anyMatch(FileAccessTracker::exists))
         .map(RealPath::of)
         .filter(folder -> !home.startsWith(folder));
   }

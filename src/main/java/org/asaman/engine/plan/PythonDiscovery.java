@@ -15,8 +15,8 @@ import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
@@ -64,7 +64,9 @@ record PythonDiscovery(
     return PythonInterpreter.probe(
         python,
         environment,
-        rootfs.<ProcessExecutionContext>map(context -> context).orElse(ProcessExecutionContext.HOST),
+        rootfs
+            .<ProcessExecutionContext>map(context -> context)
+            .orElse(ProcessExecutionContext.HOST),
         fileCache);
   }
 
@@ -161,7 +163,8 @@ record PythonDiscovery(
 
   /// Returns the paths that match `folder/glob/relativePath` and are executable or symlinks.
   private static Stream<Path> listMatching(Path folder, String glob, String relativePath) {
-    try (var entries = Files.newDirectoryStream(FileAccessTracker.trackListing(folder, glob), glob)) {
+    try (var entries =
+        Files.newDirectoryStream(FileAccessTracker.trackListing(folder, glob), glob)) {
       List<Path> paths = new ArrayList<>();
       entries.forEach(path -> paths.add(path.resolve(relativePath)));
       // Keep symlinks even if they look broken. An absolute symlink in an image resolves only

@@ -80,7 +80,8 @@ record RequirementsBuildPlanner(
             "make it with " + lockCommand());
       }
       linesToBuild.forEach(line ->
-          packages.add(PackageBuildPlan.of(line, input.config(), Optional.empty(), input.installer())));
+          packages.add(
+              PackageBuildPlan.of(line, input.config(), Optional.empty(), input.installer())));
       return;
     }
     Path lockPath = pinFile().path();

@@ -22,8 +22,8 @@ import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressListener;
@@ -43,8 +43,10 @@ import org.asaman.formats.problem.Problem;
 /// Creates the [TargetSystem] to build on, meaning a Python and its compilers, for each requested
 /// Python.
 public final class TargetSystemFactory {
-  private final ComputeOnceMap<List<?>, CondaToolchainProvider> condaProviders = new ComputeOnceMap<>();
-  private final ComputeOnceMap<PinnedToolchain, TargetSystem> hermeticSystems = new ComputeOnceMap<>();
+  private final ComputeOnceMap<List<?>, CondaToolchainProvider> condaProviders =
+      new ComputeOnceMap<>();
+  private final ComputeOnceMap<PinnedToolchain, TargetSystem> hermeticSystems =
+      new ComputeOnceMap<>();
   private final ComputeOnceMap<List<?>, PackageIndexClients> indexClients = new ComputeOnceMap<>();
   private final ProcessWideBuildContext context;
   private final ProgressListener listener;
@@ -101,19 +103,23 @@ public final class TargetSystemFactory {
     return TargetSystem.of(
         hostDiscovery()
             .resolve(
-                PythonInterpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
+                PythonInterpreter.launcher()
+                    .map(Path::toString)
+                    .orElse(BuildRequest.DEFAULT_PYTHON)),
         context,
         request.sandbox());
   }
 
   /// Returns an installed Python that has this minor version, such as `3.12`, and passes the
   /// filter. Tries `PATH` first, to avoid starting every installed Python.
-  public Optional<PythonInterpreter> findInstalledPython(String minor, Predicate<PythonInterpreter> filter) {
+  public Optional<PythonInterpreter> findInstalledPython(
+      String minor, Predicate<PythonInterpreter> filter) {
     ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), context.environment());
     PythonDiscovery discovery =
         new PythonDiscovery(
             projectFinder.trustedEnvironment(), context.hostFileCache(), Optional.empty());
-    Predicate<PythonInterpreter> matches = filter.and(python -> python.name().minor().equals(minor));
+    Predicate<PythonInterpreter> matches =
+        filter.and(python -> python.name().minor().equals(minor));
     for (String executable : List.of(projectFinder.defaultExecutable(), minor)) {
       Optional<PythonInterpreter> pythonOnPath =
           ExceptionTranslator.tryGet(() -> discovery.resolve(executable)).filter(matches);
@@ -282,7 +288,8 @@ public final class TargetSystemFactory {
 
   /// Finds an interpreter by name or path. manylinux images have no `python3` on `PATH`, so inside
   /// an image that name falls back to the newest stable Python.
-  private PythonInterpreter resolveInterpreter(String python, Optional<RootfsExecutionContext> rootfs) {
+  private PythonInterpreter resolveInterpreter(
+      String python, Optional<RootfsExecutionContext> rootfs) {
     PythonDiscovery discovery =
         new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
     try {

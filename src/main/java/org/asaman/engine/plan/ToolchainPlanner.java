@@ -203,7 +203,8 @@ record ToolchainPlanner(
     HermeticBuildRules rules = lockOptions.rules();
     List<String> pythons = lockOptions.minorVersions();
     throwUsageIf(
-        (pythons.size() > 1 || !lockOptions.platforms().equals(List.of(LinuxTargetPlatform.BUILD_HOST)))
+        (pythons.size() > 1
+                || !lockOptions.platforms().equals(List.of(LinuxTargetPlatform.BUILD_HOST)))
             && !rules.supportsMultiTargetLock(),
         "a lock with the first build rules holds one Python, on " + LinuxTargetPlatform.BUILD_HOST,
         "run asaman lock "

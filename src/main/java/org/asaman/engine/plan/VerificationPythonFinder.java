@@ -14,8 +14,8 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Finds the Python interpreters that `asaman verify` uses.
 public record VerificationPythonFinder(
@@ -132,7 +132,8 @@ public record VerificationPythonFinder(
 
   /// Returns the first interpreter that satisfies the `requires-python` of every lock file, or
   /// throws if there is none.
-  public static PythonInterpreter firstCompatible(List<Path> files, List<PythonInterpreter> interpreters) {
+  public static PythonInterpreter firstCompatible(
+      List<Path> files, List<PythonInterpreter> interpreters) {
     List<PythonInterpreter> candidates = interpreters;
     for (Path file : files) {
       Optional<VersionSpecifierSet> requiresPython = DependencyFileReader.requiresPython(file);

@@ -11,7 +11,9 @@ import org.asaman.formats.requirements.RequirementLine;
 ///
 /// @param lockedWheel the wheel that the build lock pins, if any
 public record WheelDownloadPlan(
-    RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinnedBuildInputsFile> lockFile) {
+    RequirementLine line,
+    Optional<DistributionFile> lockedWheel,
+    Optional<PinnedBuildInputsFile> lockFile) {
   public SdistFetchRequest toSdistRequest() {
     return new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, Optional.empty());
   }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildActionFactory;
+import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.PinnedBuildToolValidator;
@@ -23,26 +23,26 @@ import org.asaman.engine.build.output.ReusableWheelTracker;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.output.WheelWarningReporter;
 import org.asaman.engine.build.output.YankedReleaseCheck;
-import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
+import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.repair.AuditwheelRunner;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
+import org.asaman.engine.build.repair.AuditwheelRunner;
 import org.asaman.engine.build.repair.WheelRepairer;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.scheduler.BuildRunner;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
-import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.build.wheel.BuildRecordFactory;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.build.wheel.ExcludeNewerCheck;
 import org.asaman.engine.build.wheel.GitDependencyArchiver;
-import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.PackageSourcePreparer;
-import org.asaman.engine.build.wheel.BuildDependencyBuilder;
+import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
@@ -55,16 +55,16 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
-import org.asaman.engine.lock.OfflineBundleDownloader;
-import org.asaman.engine.lock.LockEntryFactory;
 import org.asaman.engine.lock.BuildRequirementPinner;
+import org.asaman.engine.lock.LockAndBuildResult;
+import org.asaman.engine.lock.LockEntryFactory;
+import org.asaman.engine.lock.OfflineBundleDownloader;
 import org.asaman.engine.lock.ProjectLocker;
 import org.asaman.engine.lock.RequirementsLocker;
-import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressListener;
@@ -143,7 +143,8 @@ final class BuildComponentFactory {
         new SourceFetcher(
             store, indexes.sdistIndex(), plan::prereleaseMode, Version.parse(python.version()));
     toolDownloader = new BuildToolDownloader(store, indexes.toolIndex(), python);
-    LockedDistributionVerifier sdistPinCheck = new LockedDistributionVerifier(store, indexes.sdistIndex(), listener);
+    LockedDistributionVerifier sdistPinCheck =
+        new LockedDistributionVerifier(store, indexes.sdistIndex(), listener);
     LockedDistributionVerifier toolPinCheck =
         indexes.toolIndex().equals(indexes.sdistIndex())
             ? sdistPinCheck
@@ -152,7 +153,8 @@ final class BuildComponentFactory {
         new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
 
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
-    actionRunner = new BuildActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
+    actionRunner =
+        new BuildActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
     actionFactory = new BuildActionFactory(context, system, settings, plan.request().sandbox());
     logs =
         new BuildLogs(
@@ -434,7 +436,8 @@ final class BuildComponentFactory {
       ProjectLocker locker =
           new ProjectLocker(
               system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
-      return new LockAndBuildResult(Optional.of(locker.lock(plan.projects().getFirst())), List.of());
+      return new LockAndBuildResult(
+          Optional.of(locker.lock(plan.projects().getFirst())), List.of());
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
       BuildRequirementPinner pinner =

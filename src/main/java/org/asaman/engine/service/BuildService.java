@@ -23,8 +23,8 @@ import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -35,20 +35,20 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockUpdatePlan;
-import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
-import org.asaman.engine.plan.WheelDownloadPlan;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
@@ -75,7 +75,8 @@ public final class BuildService implements AutoCloseable {
 
   /// Opens the service, and creates the cache folder if it does not exist.
   public BuildService(Path cacheFolder, String program, Path uv, Map<String, String> environment) {
-    this.context = new ProcessWideBuildContext(program, uv, CacheStore.open(cacheFolder), environment);
+    this.context =
+        new ProcessWideBuildContext(program, uv, CacheStore.open(cacheFolder), environment);
   }
 
   public CacheStore store() {
@@ -130,7 +131,8 @@ public final class BuildService implements AutoCloseable {
             .filter(RemoteServerOptions.Server::executes)
             .map(RemoteServerOptions.Server::jobs)
             .orElse(plan.request().settings().jobs());
-    CachePolicy cachePolicy = target.lock().map(LockUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
+    CachePolicy cachePolicy =
+        target.lock().map(LockUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
     try (BuildServerConnections connections =
         BuildServerConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
       LockAndBuildResult result =
@@ -175,7 +177,8 @@ public final class BuildService implements AutoCloseable {
                 context,
                 planner.listener())
             : Optional.empty();
-    Optional<List<PackageBuildOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildResultCache::restore);
+    Optional<List<PackageBuildOutcome>> cachedOutcomes =
+        lastBuildCache.flatMap(LastBuildResultCache::restore);
     if (cachedOutcomes.isPresent()) {
       return new BuildResult(
           List.of(
@@ -186,7 +189,9 @@ public final class BuildService implements AutoCloseable {
     // Record all further notes and warnings. A later run that reuses this run's result prints them
     // again.
     ProgressListener listener =
-        lastBuildCache.<ProgressListener>map(LastBuildResultCache::runCache).orElse(planner.listener());
+        lastBuildCache
+            .<ProgressListener>map(LastBuildResultCache::runCache)
+            .orElse(planner.listener());
     BuildPlanner recordingPlanner =
         new BuildPlanner(context, planner.inputFiles(), planner.systemFactory(), listener);
     BuildResult result =
@@ -257,7 +262,8 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<StressTestRebuilder, List<RemoteBuildClient>, BuildResultHandler<T>> handlerFactory,
+      BiFunction<StressTestRebuilder, List<RemoteBuildClient>, BuildResultHandler<T>>
+          handlerFactory,
       ProgressListener progress)
       throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
@@ -355,7 +361,8 @@ public final class BuildService implements AutoCloseable {
     InputFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
     for (LockUpdatePlan plan : planner.planLock(request, updateOptions)) {
-      targets.add(build(TargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
+      targets.add(
+          build(TargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
     MultiTargetBuildLock lock = new MultiTargetBuildLock(targets);
     planner.warnAboutUnusedNames(request, updateOptions, lock);
@@ -577,7 +584,8 @@ public final class BuildService implements AutoCloseable {
 
   /// Returns a finder for the user's build lock files. Verification checks that wheels built by the
   /// user match those locks.
-  public ExpectedBuildInputsFinder newUserLockFinder(BuildRequest request, ProgressListener listener) {
+  public ExpectedBuildInputsFinder newUserLockFinder(
+      BuildRequest request, ProgressListener listener) {
     return new ExpectedBuildInputsFinder(
         request,
         new TargetSystemFactory(context, listener)

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.asaman.engine.build.output.ReusableWheelTracker;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.formats.requirements.Release;
@@ -22,7 +22,8 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param buildPlan the packages to build and the published wheels to download
 /// @param lock present if the build lock must be updated too. Each package is then locked and built
 ///   in a single run of its build backend
-public record TargetBuildPlan(BuildPlan buildPlan, Optional<LockUpdatePlan> lock, Destination destination) {
+public record TargetBuildPlan(
+    BuildPlan buildPlan, Optional<LockUpdatePlan> lock, Destination destination) {
   /// Determines where the target's wheels go once they are built.
   public sealed interface Destination {}
 
@@ -44,13 +45,16 @@ public record TargetBuildPlan(BuildPlan buildPlan, Optional<LockUpdatePlan> lock
       implements Destination {}
 
   /// Passes the wheels to a verifier, which may rebuild them. All builds run locally.
-  public record ToVerifier(Function<StressTestRebuilder, BuildResultHandler<PackageBuildOutcome>> handlerFactory)
+  public record ToVerifier(
+      Function<StressTestRebuilder, BuildResultHandler<PackageBuildOutcome>> handlerFactory)
       implements Destination {}
 
   /// Returns a plan that locks the build tools of every package. Wheels are built only for the
   /// requirements that match `shouldBuild`.
   public static TargetBuildPlan forLock(
-      LockUpdatePlan lock, Predicate<RequirementLine> shouldBuild, Map<Release, Path> existingWheels) {
+      LockUpdatePlan lock,
+      Predicate<RequirementLine> shouldBuild,
+      Map<Release, Path> existingWheels) {
     return new TargetBuildPlan(
         lock.planEarlyBuilds(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
   }

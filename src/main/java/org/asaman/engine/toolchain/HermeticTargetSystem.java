@@ -17,9 +17,9 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
+import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -39,7 +39,8 @@ final class HermeticTargetSystem implements TargetSystem {
   private final PythonInterpreter toolPython;
   private final PythonInterpreter python;
   private final CondaPinValidator pinCheck;
-  private final ComputeOnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new ComputeOnceMap<>();
+  private final ComputeOnceMap<PackagePins, RootfsExecutionContext> rootfsByPins =
+      new ComputeOnceMap<>();
 
   /// Installs the conda packages that every build needs, downloading them if necessary. Then runs
   /// the installed Python to read its properties.
@@ -105,7 +106,8 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
-  public void checkPins(PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
+  public void checkPins(
+      PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
     pinCheck.validate(file, source, sharedToolchain.with(source.pins()), listener);
   }
 

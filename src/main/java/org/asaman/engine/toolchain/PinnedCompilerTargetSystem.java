@@ -36,7 +36,8 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public void checkPins(PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
+  public void checkPins(
+      PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
     pinCheck.validate(file, source, packages, listener);
   }
 

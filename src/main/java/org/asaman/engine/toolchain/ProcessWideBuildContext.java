@@ -23,7 +23,8 @@ public record ProcessWideBuildContext(
     SandboxPreflightCheck sandboxCheck,
     KeyedLocks<Digest> sourceLocks) {
 
-  public ProcessWideBuildContext(String program, Path uv, CacheStore store, Map<String, String> environment) {
+  public ProcessWideBuildContext(
+      String program, Path uv, CacheStore store, Map<String, String> environment) {
     this(
         program,
         uv,

@@ -30,8 +30,8 @@ import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
+import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -47,10 +47,14 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 /// The default methods suit a container image: there are no conda packages, and all builds share
 /// one root file system.
 public sealed interface TargetSystem
-    permits HostTargetSystem, ContainerImageTargetSystem, PinnedCompilerTargetSystem, HermeticTargetSystem {
+    permits HostTargetSystem,
+        ContainerImageTargetSystem,
+        PinnedCompilerTargetSystem,
+        HermeticTargetSystem {
   /// Returns the implementation for the place where `python` is installed: the host or a container
   /// image.
-  static TargetSystem of(PythonInterpreter python, ProcessWideBuildContext context, SandboxKind sandbox) {
+  static TargetSystem of(
+      PythonInterpreter python, ProcessWideBuildContext context, SandboxKind sandbox) {
     return python.context() instanceof RootfsExecutionContext image
         ? new ContainerImageTargetSystem(
             python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
@@ -73,7 +77,10 @@ public sealed interface TargetSystem
     return packages.spec().isHermetic()
         ? new HermeticTargetSystem(packages, conda, context, sandbox)
         : new PinnedCompilerTargetSystem(
-            this, packages, conda, new CondaPinValidator(context.store(), conda, python().markers()));
+            this,
+            packages,
+            conda,
+            new CondaPinValidator(context.store(), conda, python().markers()));
   }
 
   /// Returns the interpreter that the wheels are built for.
@@ -125,7 +132,8 @@ public sealed interface TargetSystem
 
   /// Throws if `file`, such as a lock file, lists conda packages that neither `source` nor the
   /// user's settings ask for.
-  default void checkPins(PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {}
+  default void checkPins(
+      PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {}
 
   /// Returns those of a build's conda packages that were published after `cutoff`. The list is
   /// empty unless builds use `--hermetic`.
@@ -236,7 +244,9 @@ public sealed interface TargetSystem
   /// @param pins the additional conda packages that this build needs
   default SystemLibraryInspector libraries(PackagePins pins) {
     return new SystemLibraryInspector(
-        rootfs(pins).<ProcessExecutionContext>map(rootfs -> rootfs).orElse(ProcessExecutionContext.HOST));
+        rootfs(pins)
+            .<ProcessExecutionContext>map(rootfs -> rootfs)
+            .orElse(ProcessExecutionContext.HOST));
   }
 
   /// Returns the digest, OS name and compiler packages of the container image, to document where a

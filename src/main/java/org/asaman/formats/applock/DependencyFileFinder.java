@@ -52,9 +52,11 @@ public final class DependencyFileFinder {
     return findFirstLock(
             project, precedence -> precedence != LockFileAdapter.Precedence.AFTER_REQUIREMENTS)
         .or(() ->
-            Optional.of(project.resolve("requirements.txt")).filter(FileAccessTracker::isRegularFile))
+            Optional.of(project.resolve("requirements.txt"))
+                .filter(FileAccessTracker::isRegularFile))
         .or(() ->
-            ProjectDependencyFiles.glob(project, "{pylock.*.toml,requirements*.txt}").stream().findFirst());
+            ProjectDependencyFiles.glob(project, "{pylock.*.toml,requirements*.txt}").stream()
+                .findFirst());
   }
 
   /// Finds a `pdm.lock` or `Pipfile.lock`. These locks have lower priority than requirements files.

@@ -49,7 +49,8 @@ public record DependencyFileReader(
       List<Problem> problems) {
     /// Returns the entries for all platforms, groups and extras.
     public List<RequirementLine> allEntries() {
-      return lock.map(ParsedLockFile::allEntries).orElseGet(() -> requirements.orElseThrow().lines());
+      return lock.map(ParsedLockFile::allEntries)
+          .orElseGet(() -> requirements.orElseThrow().lines());
     }
 
     /// Returns the entries for all platforms, groups and extras. Unlike [#allEntries], this
@@ -144,7 +145,9 @@ public record DependencyFileReader(
   /// Selects the requirements of a parsed file, and also reports which packages were left out.
   public SelectionResult selectWithOmissions(ParsedFile parsedFile, List<Problem> problems) {
     Optional<LockedPackageSelector> lock =
-        parsedFile.lock().map(contents -> new LockedPackageSelector(parsedFile.file(), contents, markers));
+        parsedFile
+            .lock()
+            .map(contents -> new LockedPackageSelector(parsedFile.file(), contents, markers));
     RequirementsFile selectedRequirements = selectRequirements(parsedFile, problems);
     Set<ProjectName> nonIndexPackages =
         (lock.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
@@ -223,7 +226,8 @@ public record DependencyFileReader(
   /// Returns true if asaman generated the file. Such a file lists built wheels instead of sources.
   public static boolean isWrittenByAsaman(Path file) {
     return Files.isReadable(file)
-        && ProjectDependencyFiles.readPrefix(file, GENERATED_HEADER.length()).equals(GENERATED_HEADER);
+        && ProjectDependencyFiles.readPrefix(file, GENERATED_HEADER.length())
+            .equals(GENERATED_HEADER);
   }
 
   private RequirementsFile readRequirements(Path file, Path baseFolder, List<Problem> problems) {

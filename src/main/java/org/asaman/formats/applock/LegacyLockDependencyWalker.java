@@ -39,7 +39,8 @@ final class LegacyLockDependencyWalker {
       BiFunction<TomlTableReader, String, List<DependencyEdge>> edges,
       Map<String, String> markers) {
     ReachableLockEntries findReachable(List<DependencyEdge> roots) {
-      LegacyLockDependencyWalker walker = new LegacyLockDependencyWalker(this, VersionStrategy.HIGHEST);
+      LegacyLockDependencyWalker walker =
+          new LegacyLockDependencyWalker(this, VersionStrategy.HIGHEST);
       ReachableLockEntries reachable = walker.walk(roots);
       return walker.needsBacktracking
           ? new LegacyLockDependencyWalker(this, VersionStrategy.ALL).walk(roots)

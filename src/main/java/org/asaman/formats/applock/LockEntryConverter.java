@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
-import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LocalProjectFolder;
@@ -27,8 +26,9 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Converts the entries of TOML lock files to requirements.
@@ -121,7 +121,9 @@ final class LockEntryConverter {
     boolean isInside = !path.matches("(?s)[/\\\\~].*|.*[:$].*") && !segments.contains("..");
     return isInside
         && (segments.isEmpty()
-            || (editable && !ArchiveFileExtensions.isWheel(path) && !ArchiveFileExtensions.isSdist(path)));
+            || (editable
+                && !ArchiveFileExtensions.isWheel(path)
+                && !ArchiveFileExtensions.isSdist(path)));
   }
 
   static RequirementLine workspaceProject(TomlTableReader entry, Optional<Marker> marker) {
@@ -137,8 +139,8 @@ final class LockEntryConverter {
         Stream.of("editable", "directory", "path", "url")
             .filter(source::isString)
             .findFirst()
-            .flatMap(
-                key -> LocalProjectFolder.resolve(source.string(key), editable, Path.of(entry.file())));
+            .flatMap(key ->
+                LocalProjectFolder.resolve(source.string(key), editable, Path.of(entry.file())));
     return create(
         entry,
         new RequirementTarget.WorkspaceProject(nameIfValid(entry), marker, folder),
@@ -181,7 +183,8 @@ final class LockEntryConverter {
   /// Creates a `name==version` requirement for a lock entry, with the given hashes.
   static RequirementLine pinned(
       TomlTableReader entry, ProjectName name, List<Hash> hashes, Optional<Marker> marker) {
-    VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(entry.parseRequired("version", Version::parse));
+    VersionSpecifierSet pin =
+        VersionSpecifierSet.pinnedTo(entry.parseRequired("version", Version::parse));
     Requirement requirement = new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty());
     return create(entry, new RequirementTarget.Named(requirement), hashes);
   }

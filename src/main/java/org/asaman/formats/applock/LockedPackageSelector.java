@@ -25,7 +25,8 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Selects the packages for given groups and extras from a lock of any format. Also explains why
 /// the other packages were left out.
-record LockedPackageSelector(Path file, ParsedLockFile contents, Supplier<Map<String, String>> markers) {
+record LockedPackageSelector(
+    Path file, ParsedLockFile contents, Supplier<Map<String, String>> markers) {
   /// Parses a TOML lock from a file or a pipe.
   static TomlTableReader readToml(Path file) {
     String text =

@@ -46,7 +46,8 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
     return section.startsWith("group ");
   }
 
-  static Set<NormalizedUvRequirement> fromDeclared(TomlTableReader pyproject, Map<String, String> markers) {
+  static Set<NormalizedUvRequirement> fromDeclared(
+      TomlTableReader pyproject, Map<String, String> markers) {
     Set<NormalizedUvRequirement> result = new LinkedHashSet<>();
     BiConsumer<String, List<Requirement>> addSection =
         (section, requirements) -> result.addAll(fromDeclared(section, requirements, markers));
@@ -95,7 +96,8 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
         .toList();
   }
 
-  static Set<NormalizedUvRequirement> fromLocked(TomlTableReader member, Map<String, String> markers) {
+  static Set<NormalizedUvRequirement> fromLocked(
+      TomlTableReader member, Map<String, String> markers) {
     Set<NormalizedUvRequirement> result = new LinkedHashSet<>();
     BiConsumer<String, List<TomlTableReader>> addSection =
         (section, entries) -> result.addAll(fromLocked(section, entries, markers));
@@ -117,7 +119,9 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
           new Requirement(
               entry.parseRequired("name", ProjectName::of),
               new TreeSet<>(entry.strings("extras")),
-              entry.parseOptional("specifier", VersionSpecifierSet::parse).orElse(VersionSpecifierSet.ANY),
+              entry
+                  .parseOptional("specifier", VersionSpecifierSet::parse)
+                  .orElse(VersionSpecifierSet.ANY),
               entry.parseOptional("marker", Marker::parse),
               Optional.empty());
       result.addAll(

@@ -43,7 +43,8 @@ public record PackageInstallFilter(
   }
 
   public PackageInstallFilter withSelection(GroupAndExtraSelection selection) {
-    return new PackageInstallFilter(Optional.of(selection), excludedGroups, noInstallProject, members);
+    return new PackageInstallFilter(
+        Optional.of(selection), excludedGroups, noInstallProject, members);
   }
 
   public boolean canExcludeDependencies() {
@@ -54,7 +55,8 @@ public record PackageInstallFilter(
   ///
   /// Without `--package`, selects the member that contains `workingFolder`, as uv does. At the
   /// workspace root, selects all members unless they conflict.
-  public PackageInstallFilter resolveMembers(DependencyFileReader.ParsedFile input, Path workingFolder) {
+  public PackageInstallFilter resolveMembers(
+      DependencyFileReader.ParsedFile input, Path workingFolder) {
     Map<ProjectName, Path> memberFolders =
         asUvLock(input).map(UvLock::memberFolders).orElse(Map.of());
     String memberNames =

@@ -53,7 +53,9 @@ public enum PackageManager {
   /// reads the `created-by` key of a `pylock.toml`.
   public static PackageManager ownerOf(Path input) {
     String header =
-        input.toString().endsWith(".toml") ? ProjectDependencyFiles.readPrefix(input, 64 << 10) : "";
+        input.toString().endsWith(".toml")
+            ? ProjectDependencyFiles.readPrefix(input, 64 << 10)
+            : "";
     return CREATED_BY_PATTERN
         .matcher(header)
         .results()
@@ -72,8 +74,9 @@ public enum PackageManager {
   /// Looks up a package manager by the `created-by` value of a `pylock.toml`. Returns empty for
   /// tools that only export this format, such as uv.
   static Optional<PackageManager> ofPylockCreator(String createdBy) {
-    return find(
-        manager -> manager.lockAdapter().canUsePylockAsMainLock() && manager.executableName().equals(createdBy));
+    return find(manager ->
+        manager.lockAdapter().canUsePylockAsMainLock()
+            && manager.executableName().equals(createdBy));
   }
 
   /// Detects a lock's format from its name or, if it is piped, from its content. Returns empty if

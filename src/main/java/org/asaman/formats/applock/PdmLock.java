@@ -62,8 +62,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                   && entry
                       .parseOptional("marker", Marker::parse)
                       .map(marker ->
-                          LockEntryConverter.evaluateMarker(
-                              entry, marker, markers.get(), Map.of()))
+                          LockEntryConverter.evaluateMarker(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -97,9 +96,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         entry ->
             Optional.of(
                 toRequirement(
-                    entry,
-                    entry.parseOptional("marker", Marker::parse),
-                    BuildOrInstall.INSTALL)));
+                    entry, entry.parseOptional("marker", Marker::parse), BuildOrInstall.INSTALL)));
   }
 
   @Override

@@ -26,8 +26,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.JacksonException;
@@ -63,8 +63,7 @@ final class PipfileLock implements ParsedLockFile {
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
-          .map(text ->
-              LockEntryConverter.ignoreVariable("dependency_groups", Marker.parse(text)));
+          .map(text -> LockEntryConverter.ignoreVariable("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {
@@ -242,7 +241,8 @@ final class PipfileLock implements ParsedLockFile {
     if (sourceKey.isEmpty()) {
       String version =
           entry.text("version").orElseThrow(() -> new IllegalArgumentException("has no 'version'"));
-      VersionSpecifierSet specifier = version.equals("*") ? VersionSpecifierSet.ANY : VersionSpecifierSet.parse(version);
+      VersionSpecifierSet specifier =
+          version.equals("*") ? VersionSpecifierSet.ANY : VersionSpecifierSet.parse(version);
       RequirementTarget target =
           new RequirementTarget.Named(
               new Requirement(name, new TreeSet<>(), specifier, marker, Optional.empty()));

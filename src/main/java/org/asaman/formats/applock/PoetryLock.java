@@ -129,8 +129,7 @@ record PoetryLock(
         entries,
         entry ->
             Optional.of(
-                toRequirement(
-                    entry, markerForGroup(entry, MAIN_GROUP), BuildOrInstall.INSTALL)));
+                toRequirement(entry, markerForGroup(entry, MAIN_GROUP), BuildOrInstall.INSTALL)));
   }
 
   @Override
@@ -169,7 +168,8 @@ record PoetryLock(
     TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.optionalString("type").orElse("");
     if (type.equals("directory")
-        && LockEntryConverter.isWorkspaceProjectPath(source.string("url"), entry.isTrue("develop"))) {
+        && LockEntryConverter.isWorkspaceProjectPath(
+            source.string("url"), entry.isTrue("develop"))) {
       return LockEntryConverter.workspaceProject(entry, marker);
     }
     if (DIRECT_SOURCE_TYPES.contains(type)) {
@@ -218,7 +218,8 @@ record PoetryLock(
           lockCheck.checkForUnneeded(
               pyproject,
               entries,
-              entry -> PoetryPyprojectSection.parseDependencies(entry.tableOrEmpty("dependencies")));
+              entry ->
+                  PoetryPyprojectSection.parseDependencies(entry.tableOrEmpty("dependencies")));
         });
   }
 }

@@ -105,7 +105,8 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
                   dependency,
                   name,
                   dependency.strings("extras"),
-                  PoetryVersionConstraint.parse(dependency.optionalString("version").orElse("*"))::allows,
+                  PoetryVersionConstraint.parse(dependency.optionalString("version").orElse("*"))
+                      ::allows,
                   markers -> appliesTo(dependency, markers),
                   dependency.isTrue("optional")));
         }

@@ -20,7 +20,8 @@ record PoetryV1PackageSelector(
   /// afterwards.
   ReachableLockEntries findReachable(PyprojectDependencies project, Map<String, String> markers) {
     var graph =
-        new LegacyLockDependencyWalker.Graph(project, packages, PoetryV1PackageSelector::dependenciesOf, markers);
+        new LegacyLockDependencyWalker.Graph(
+            project, packages, PoetryV1PackageSelector::dependenciesOf, markers);
     List<DependencyEdge> mainDependencies = new ArrayList<>(project.dependencies());
     project.extras().forEach(extra -> mainDependencies.addAll(project.extraDependencies(extra)));
     ReachableLockEntries reachable =

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// A version constraint in Poetry's syntax, such as `^1.2 || ~2.0`.
 public record PoetryVersionConstraint(List<VersionSpecifierSet> alternatives) {

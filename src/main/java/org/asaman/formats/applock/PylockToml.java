@@ -74,9 +74,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
         entry ->
             Optional.of(
                 toRequirement(
-                    entry,
-                    entry.parseOptional("marker", Marker::parse),
-                    BuildOrInstall.INSTALL)));
+                    entry, entry.parseOptional("marker", Marker::parse), BuildOrInstall.INSTALL)));
   }
 
   @Override

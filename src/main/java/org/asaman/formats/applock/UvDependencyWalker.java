@@ -161,8 +161,7 @@ final class UvDependencyWalker {
     return matchAnySubset
         ? new MarkerSatisfiabilitySolver(entry, markers, Map.of("extra", activeItems), conflicts)
             .isSatisfiable(marker)
-        : LockEntryConverter.evaluateMarker(
-            entry, marker, markers, Map.of("extra", activeItems));
+        : LockEntryConverter.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
   }
 
   /// Returns the lock entry that a dependency refers to in this environment, or several if the lock

@@ -56,7 +56,8 @@ record UvLock(
     TomlTableReader groups =
         memberEntries().stream()
             .filter(member ->
-                LockEntryConverter.isWorkspaceProjectPath(sourcePath(member), /* editable= */ false))
+                LockEntryConverter.isWorkspaceProjectPath(
+                    sourcePath(member), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
             .orElse(rootGroups);
@@ -223,8 +224,7 @@ record UvLock(
         new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
   }
 
-  private static RequirementLine parseRequirement(
-      TomlTableReader entry, BuildOrInstall purpose) {
+  private static RequirementLine parseRequirement(TomlTableReader entry, BuildOrInstall purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
     // Treat every local folder like a workspace project: there is no published wheel or sdist to

@@ -68,7 +68,8 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   }
 
   private void compare(
-      Set<NormalizedUvRequirement> lockedRequirements, Set<NormalizedUvRequirement> declaredRequirements) {
+      Set<NormalizedUvRequirement> lockedRequirements,
+      Set<NormalizedUvRequirement> declaredRequirements) {
     declaredRequirements.stream()
         .filter(requirement ->
             lockedRequirements.stream()

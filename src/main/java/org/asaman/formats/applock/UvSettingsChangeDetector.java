@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -228,9 +228,11 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
   private boolean matchesRequirements(
       TomlTableReader uvSettings, String setting, String manifestKey) {
     Set<NormalizedUvRequirement> declaredRequirements =
-        NormalizedUvRequirement.fromDeclared("", uvSettings.parseEach(setting, Requirement::parse), markers);
+        NormalizedUvRequirement.fromDeclared(
+            "", uvSettings.parseEach(setting, Requirement::parse), markers);
     Set<NormalizedUvRequirement> lockedRequirements =
-        NormalizedUvRequirement.fromLocked("", lock.root().tableAt("manifest").tables(manifestKey), markers);
+        NormalizedUvRequirement.fromLocked(
+            "", lock.root().tableAt("manifest").tables(manifestKey), markers);
     return declaredRequirements.stream()
             .allMatch(requirement ->
                 lockedRequirements.stream()

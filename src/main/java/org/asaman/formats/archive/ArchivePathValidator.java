@@ -162,7 +162,9 @@ final class ArchivePathValidator {
   }
 
   private String fold(String name) {
-    return context.validationMode() == ArchiveValidationMode.ROOTFS ? name : FileNameNormalizer.fold(name);
+    return context.validationMode() == ArchiveValidationMode.ROOTFS
+        ? name
+        : FileNameNormalizer.fold(name);
   }
 
   /// Returns true if `name` is printable ASCII without a backslash. Nearly all names are, and can

@@ -6,7 +6,8 @@ import org.asaman.formats.problem.AsamanException;
 
 /// The name, validation mode and size limits of the archive being read. Also creates the errors
 /// that reject the archive.
-record ArchiveReadContext(String archiveName, ArchiveValidationMode validationMode, ArchiveLimits limits) {
+record ArchiveReadContext(
+    String archiveName, ArchiveValidationMode validationMode, ArchiveLimits limits) {
   void rejectIf(boolean condition, String memberName, String message) {
     if (condition) {
       throw badArchive(memberName, message);

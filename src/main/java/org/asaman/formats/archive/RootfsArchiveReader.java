@@ -48,7 +48,8 @@ public final class RootfsArchiveReader {
   public static void readTarStream(
       InputStream archive, String displayName, ArchiveLimits limits, ArchiveMemberSink sink)
       throws IOException {
-    ArchiveReadContext context = new ArchiveReadContext(displayName, ArchiveValidationMode.ROOTFS, limits);
+    ArchiveReadContext context =
+        new ArchiveReadContext(displayName, ArchiveValidationMode.ROOTFS, limits);
     TarReader.read(archive, limits.maxUnpackedBytes(), context, sink);
   }
 

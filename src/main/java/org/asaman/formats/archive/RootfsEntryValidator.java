@@ -11,8 +11,7 @@ public final class RootfsEntryValidator {
   private final ArchiveMemberSink sink;
   private long remainingBytes;
 
-  public RootfsEntryValidator(
-      String displayName, ArchiveLimits limits, ArchiveMemberSink sink) {
+  public RootfsEntryValidator(String displayName, ArchiveLimits limits, ArchiveMemberSink sink) {
     this.context = new ArchiveReadContext(displayName, ArchiveValidationMode.ROOTFS, limits);
     this.pathValidator = new ArchivePathValidator(context);
     this.sink = sink;

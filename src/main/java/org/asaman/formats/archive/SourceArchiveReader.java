@@ -19,7 +19,10 @@ public final class SourceArchiveReader {
   /// Passes each member of a `.tar.gz`, `.tgz`, `.tar.bz2`, `.tar.xz` or `.zip` file to `sink`, in
   /// archive order. Throws as soon as the archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    read(archive, new ArchiveReadContext(archive.toString(), ArchiveValidationMode.SOURCE, limits), sink);
+    read(
+        archive,
+        new ArchiveReadContext(archive.toString(), ArchiveValidationMode.SOURCE, limits),
+        sink);
   }
 
   private static void read(Path archive, ArchiveReadContext context, ArchiveMemberSink sink) {
@@ -63,7 +66,9 @@ public final class SourceArchiveReader {
   public static void readCaseSensitive(
       String fileName, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     read(
-        archive, new ArchiveReadContext(fileName, ArchiveValidationMode.CASE_SENSITIVE_SOURCE, limits), sink);
+        archive,
+        new ArchiveReadContext(fileName, ArchiveValidationMode.CASE_SENSITIVE_SOURCE, limits),
+        sink);
   }
 
   /// Passes each member of an uncompressed tar archive to `sink`.

@@ -192,7 +192,10 @@ final class TarReader {
   }
 
   private void skipDevice(TarHeader header) {
-    context.rejectIf(context.validationMode() != ArchiveValidationMode.ROOTFS, header.name(), "is a device or FIFO");
+    context.rejectIf(
+        context.validationMode() != ArchiveValidationMode.ROOTFS,
+        header.name(),
+        "is a device or FIFO");
     requireNoContent(header);
     pathValidator.add(stripLeadingDotSlash(header.name()), ArchivePathValidator.MemberType.DEVICE);
   }

@@ -52,7 +52,9 @@ public final class ZipArchive implements AutoCloseable {
         file,
         new ArchiveReadContext(
             fileName,
-            isForLinux(fileName) ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE : ArchiveValidationMode.SOURCE,
+            isForLinux(fileName)
+                ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE
+                : ArchiveValidationMode.SOURCE,
             limits),
         /* allowDuplicates= */ false);
   }

@@ -14,13 +14,15 @@ import org.asaman.formats.toml.TomlTableReader;
 public final class BuiltInPackageSettings {
   private static final String ALLOWED_KEYS =
       "reason platform together environment config-settings libraries "
-          + PackageSettings.keys(setting -> setting.stage() == PackageSettingDefinition.Stage.WHEEL);
+          + PackageSettings.keys(
+              setting -> setting.stage() == PackageSettingDefinition.Stage.WHEEL);
 
   /// One built-in `[packages.NAME]` table.
   ///
   /// @param allOrNothing whether the table's settings only work together. If so, the whole table is
   ///   skipped when a user setting conflicts with it
-  private record DefaultEntry(ProjectConfig.PackageEntry entry, String reason, boolean allOrNothing) {
+  private record DefaultEntry(
+      ProjectConfig.PackageEntry entry, String reason, boolean allOrNothing) {
     /// Returns true if the user's settings contradict these defaults. That happens if the user sets
     /// the same `config-settings` key, sets `libraries = []`, or reverses a library choice (`!zlib`
     /// versus `zlib`).
@@ -36,7 +38,8 @@ public final class BuiltInPackageSettings {
     }
 
     private boolean containsNegationOf(String library) {
-      String negation = (library.startsWith("!") ? "" : "!") + PackageBuildConfig.libraryName(library);
+      String negation =
+          (library.startsWith("!") ? "" : "!") + PackageBuildConfig.libraryName(library);
       return entry.settings().libraries().orElse(List.of()).contains(negation);
     }
   }

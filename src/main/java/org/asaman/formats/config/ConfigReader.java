@@ -92,7 +92,9 @@ public record ConfigReader(Path folder) {
               .read(script.get().metadata().tableAt("tool.asaman"), TOP_LEVEL_KEYS);
       return inlineConfig.withOptionsAndSyncConfigs(
           inlineConfig.options(),
-          readEnclosingProjectConfig(requirements, ownershipCheck).map(ProjectConfig::syncConfigs).orElse(List.of()));
+          readEnclosingProjectConfig(requirements, ownershipCheck)
+              .map(ProjectConfig::syncConfigs)
+              .orElse(List.of()));
     }
     return ProjectRootFinder.settingsFolder(requirements).equals(folder)
         ? readFromFolder(folder, ownershipCheck)
@@ -102,7 +104,8 @@ public record ConfigReader(Path folder) {
 
   /// Returns the settings of the project that contains `input`. Returns empty unless they list
   /// `input` under `[tool.asaman.sync]`.
-  private static Optional<ProjectConfig> readEnclosingProjectConfig(Path input, Consumer<Path> ownershipCheck) {
+  private static Optional<ProjectConfig> readEnclosingProjectConfig(
+      Path input, Consumer<Path> ownershipCheck) {
     try {
       return Optional.of(readFromFolder(ProjectRootFinder.settingsFolder(input), ownershipCheck))
           .filter(rootConfig -> rootConfig.findSyncConfig(input).isPresent());
@@ -279,7 +282,8 @@ public record ConfigReader(Path folder) {
     return new TrustedBuildersConfig((int) quorum, builders);
   }
 
-  private TrustedBuildersConfig.TrustedBuilder parseBuilder(TomlTableReader table, boolean revoked) {
+  private TrustedBuildersConfig.TrustedBuilder parseBuilder(
+      TomlTableReader table, boolean revoked) {
     table.rejectUnknownKeys("name key evidence format from until projects revoked", "");
     List<VerifyingKey> keys = new ArrayList<>();
     for (String line : table.stringOrStrings("key")) {
@@ -353,7 +357,8 @@ public record ConfigReader(Path folder) {
   /// Parses one `[packages.NAME]` table.
   ///
   /// @param allowedKeys the keys that the table may contain, separated by spaces
-  ProjectConfig.PackageEntry parsePackageEntry(TomlTableReader packages, String key, String allowedKeys) {
+  ProjectConfig.PackageEntry parsePackageEntry(
+      TomlTableReader packages, String key, String allowedKeys) {
     Requirement requirement;
     try {
       requirement = Requirement.parse(key);
@@ -370,7 +375,9 @@ public record ConfigReader(Path folder) {
     TomlTableReader table = packages.table(key);
     table.rejectUnknownKeys(allowedKeys, "");
     return new ProjectConfig.PackageEntry(
-        requirement.name(), requirement.specifier(), new PackageSettingsParser(table, this).parse());
+        requirement.name(),
+        requirement.specifier(),
+        new PackageSettingsParser(table, this).parse());
   }
 
   /// Throws IllegalArgumentException if an environment variable for a build is malformed or

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 ///
 /// @param fixedCutoff the absolute cutoff date, or `Instant.MAX` if there is none
 public record DependencyCooldown(Instant fixedCutoff, Optional<Duration> minAge) {
-  public static final DependencyCooldown NONE = new DependencyCooldown(Instant.MAX, Optional.empty());
+  public static final DependencyCooldown NONE =
+      new DependencyCooldown(Instant.MAX, Optional.empty());
 
   private static final String DURATION_PART_REGEX =
       "(\\d{1,7}(?:\\.\\d{1,9})?) *(w(?:ee)?ks?|w|days?|d|h(?:ou)?rs?|h|min(?:ute)?s?|m|sec(?:ond)?s?|s)";

@@ -167,12 +167,17 @@ public record InstallerBuildSettings(List<Setting> entries) {
     return values(Kind.EXTRA_BUILD_VARIABLES)
         .collect(
             Collectors.toMap(
-                InstallerBuildSettings::pairKey, InstallerBuildSettings::pairValue, (first, _) -> first));
+                InstallerBuildSettings::pairKey,
+                InstallerBuildSettings::pairValue,
+                (first, _) -> first));
   }
 
   /// Returns the general `exclude-newer` limit. If there are several, the first one wins.
   public DependencyCooldown excludeNewer() {
-    return values(Kind.EXCLUDE_NEWER).findFirst().map(DependencyCooldown::parse).orElse(DependencyCooldown.NONE);
+    return values(Kind.EXCLUDE_NEWER)
+        .findFirst()
+        .map(DependencyCooldown::parse)
+        .orElse(DependencyCooldown.NONE);
   }
 
   /// Returns the `exclude-newer-package` limit of a build tool, falling back to the general

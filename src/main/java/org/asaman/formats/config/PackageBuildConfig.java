@@ -152,7 +152,8 @@ public record PackageBuildConfig(
     return result;
   }
 
-  private <T> PackageBuildConfig merge(PackageSettingDefinition<T> setting, PackageBuildConfig overrides) {
+  private <T> PackageBuildConfig merge(
+      PackageSettingDefinition<T> setting, PackageBuildConfig overrides) {
     return with(setting, setting.merge().apply(get(setting), overrides.get(setting)));
   }
 
@@ -178,13 +179,16 @@ public record PackageBuildConfig(
   /// @param userConfig the user's asaman settings, which override libraries of the same name
   /// @param installer the user's uv or pip settings, which override environment variables and
   ///   config settings
-  PackageBuildConfig withoutOverridden(PackageBuildConfig userConfig, InstallerBuildSettings installer) {
+  PackageBuildConfig withoutOverridden(
+      PackageBuildConfig userConfig, InstallerBuildSettings installer) {
     SortedMap<String, String> variables = new TreeMap<>(environment());
     variables.keySet().removeAll(installer.variables().keySet());
     SortedMap<String, List<String>> settings = new TreeMap<>(configSettings());
     settings.keySet().removeAll(installer.configSettings().keySet());
     List<String> userLibraries =
-        userConfig.libraries().orElse(List.of()).stream().map(PackageBuildConfig::libraryName).toList();
+        userConfig.libraries().orElse(List.of()).stream()
+            .map(PackageBuildConfig::libraryName)
+            .toList();
     return with(PackageSettings.ENVIRONMENT, variables)
         .with(PackageSettings.CONFIG_SETTINGS, settings)
         .with(

@@ -45,7 +45,8 @@ public record PackageSettingDefinition<T>(
   ///
   /// @param lines formats the value as lines for the build lock
   /// @param reorder sorts a list value back into the order that the build lock recorded
-  record Locked<T>(Function<T, Stream<String>> lines, BiFunction<SettingsOrderRestorer, T, T> reorder)
+  record Locked<T>(
+      Function<T, Stream<String>> lines, BiFunction<SettingsOrderRestorer, T, T> reorder)
       implements Locking<T> {
     /// Creates the lock format for a setting whose value is never reordered.
     Locked(Function<T, Stream<String>> lines) {

@@ -40,8 +40,8 @@ public final class PackageSettings {
                   value.stream()
                       .map(requirements -> "build-requires " + String.join(", ", requirements)),
               (restorer, value) ->
-                  value.map(
-                      requirements -> restorer.sortCommaSeparated("build-requires", requirements))));
+                  value.map(requirements ->
+                      restorer.sortCommaSeparated("build-requires", requirements))));
 
   /// Adds build requirements to those that the source declares.
   public static final PackageSettingDefinition<List<String>> EXTRA_BUILD_REQUIRES =
@@ -215,7 +215,8 @@ public final class PackageSettings {
     return setting;
   }
 
-  private static <T> PackageSettingDefinition.Parser<Optional<T>> optional(PackageSettingDefinition.Parser<T> parser) {
+  private static <T> PackageSettingDefinition.Parser<Optional<T>> optional(
+      PackageSettingDefinition.Parser<T> parser) {
     return (settingsParser, key) -> Optional.of(parser.parse(settingsParser, key));
   }
 

@@ -22,7 +22,8 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private static final long MAX_PATCH_BYTES = 16L << 20;
 
   PackageBuildConfig parse() {
-    PackageBuildConfig config = PackageBuildConfig.empty(PackageSettingsFile.withTable(toml.file()));
+    PackageBuildConfig config =
+        PackageBuildConfig.empty(PackageSettingsFile.withTable(toml.file()));
     for (PackageSettingDefinition<?> setting : PackageSettings.all()) {
       if (toml.has(setting.key())) {
         config = parseInto(config, setting);
@@ -31,7 +32,8 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
     return config;
   }
 
-  private <T> PackageBuildConfig parseInto(PackageBuildConfig config, PackageSettingDefinition<T> setting) {
+  private <T> PackageBuildConfig parseInto(
+      PackageBuildConfig config, PackageSettingDefinition<T> setting) {
     return config.with(setting, setting.parser().parse(this, setting.key()));
   }
 
@@ -72,7 +74,8 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
         throw toml.error("patches", "'" + name + "' is not a file that can be a patch", "");
       }
-      return new PackageBuildConfig.Patch(name, file, Digest.of(PackageBuildConfig.Patch.read(file)));
+      return new PackageBuildConfig.Patch(
+          name, file, Digest.of(PackageBuildConfig.Patch.read(file)));
     } catch (IOException e) {
       throw toml.error(
           "patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")", "");

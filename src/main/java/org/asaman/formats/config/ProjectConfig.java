@@ -12,8 +12,8 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// The parsed asaman settings of a project, from `asaman.toml` or `[tool.asaman]`.
 ///
@@ -63,7 +63,8 @@ public record ProjectConfig(
   }
 
   /// One `[packages.NAME]` table, with the versions of the package that it applies to.
-  public record PackageEntry(ProjectName name, VersionSpecifierSet versions, PackageBuildConfig settings) {
+  public record PackageEntry(
+      ProjectName name, VersionSpecifierSet versions, PackageBuildConfig settings) {
     public boolean appliesTo(ProjectName project, Version version) {
       return name.equals(project) && versions.contains(version);
     }
@@ -119,8 +120,8 @@ public record ProjectConfig(
   /// one.
   public Optional<SyncCommandConfig> findSyncConfig(Path input) {
     return syncConfigs.stream()
-        .filter(
-            syncConfig -> RealPath.resolveParent(syncConfig.input()).equals(RealPath.resolveParent(input)))
+        .filter(syncConfig ->
+            RealPath.resolveParent(syncConfig.input()).equals(RealPath.resolveParent(input)))
         .findFirst();
   }
 
@@ -151,13 +152,25 @@ public record ProjectConfig(
         options,
         syncConfigs.stream()
             .map(syncConfig ->
-                inputSyncConfig.equals(Optional.of(syncConfig)) ? syncConfig.withBuildOrder(minorVersions) : syncConfig)
+                inputSyncConfig.equals(Optional.of(syncConfig))
+                    ? syncConfig.withBuildOrder(minorVersions)
+                    : syncConfig)
             .toList());
   }
 
-  ProjectConfig withOptionsAndSyncConfigs(List<String> newOptions, List<SyncCommandConfig> newSyncConfigs) {
+  ProjectConfig withOptionsAndSyncConfigs(
+      List<String> newOptions, List<SyncCommandConfig> newSyncConfigs) {
     return new ProjectConfig(
-        file, packageEntries, seeds, allowBinary, onlyBinary, verify, trust, newOptions, remote, newSyncConfigs);
+        file,
+        packageEntries,
+        seeds,
+        allowBinary,
+        onlyBinary,
+        verify,
+        trust,
+        newOptions,
+        remote,
+        newSyncConfigs);
   }
 
   /// Returns the folder to which `asaman build` writes its wheels.

@@ -21,7 +21,8 @@ public record PythonVersionName(String version, boolean freeThreaded) {
 
   public static PythonVersionName of(String name) {
     boolean freeThreaded = name.endsWith("t");
-    return new PythonVersionName(freeThreaded ? name.substring(0, name.length() - 1) : name, freeThreaded);
+    return new PythonVersionName(
+        freeThreaded ? name.substring(0, name.length() - 1) : name, freeThreaded);
   }
 
   /// Returns true if `name` is a valid Python version for a settings file, such as `3.12`,

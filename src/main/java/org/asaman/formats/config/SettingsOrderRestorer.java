@@ -28,7 +28,8 @@ public record SettingsOrderRestorer(List<String> lockLines) {
     return result;
   }
 
-  private <T> PackageBuildConfig reorder(PackageBuildConfig config, PackageSettingDefinition<T> setting) {
+  private <T> PackageBuildConfig reorder(
+      PackageBuildConfig config, PackageSettingDefinition<T> setting) {
     return setting.locking() instanceof PackageSettingDefinition.Locked<T> locking
         ? config.with(setting, locking.reorder().apply(this, config.get(setting)))
         : config;

@@ -21,7 +21,8 @@ public record VerificationConfig(
     GitRepositoryConfig repository,
     List<AcceptedFinding> acceptedFindings) {
   public static final VerificationConfig NONE =
-      new VerificationConfig(Optional.empty(), Set.of(), List.of(), GitRepositoryConfig.NONE, List.of());
+      new VerificationConfig(
+          Optional.empty(), Set.of(), List.of(), GitRepositoryConfig.NONE, List.of());
 
   /// A `[[tool.asaman.verify.allow]]` entry, which lets a package pass verification despite a
   /// result such as `differs`.
@@ -45,7 +46,8 @@ public record VerificationConfig(
   }
 
   /// Finds the user's `allow` entry that lets a wheel pass verification despite `result`.
-  public Optional<AllowEntry> findAllowEntry(Release release, VerificationResultLabel result, String sha256) {
+  public Optional<AllowEntry> findAllowEntry(
+      Release release, VerificationResultLabel result, String sha256) {
     return findAllowEntry(release.name(), Optional.of(release.version()), result, sha256);
   }
 

@@ -24,7 +24,8 @@ record VerificationConfigReader(Path folder) {
         "");
     return new VerificationConfig(
         table.parseOptional(
-            "require", text -> ConfigReader.parseChoice(text, VerificationResultLabel.validForRequire())),
+            "require",
+            text -> ConfigReader.parseChoice(text, VerificationResultLabel.validForRequire())),
         Stream.of(VerificationFlag.values())
             .filter(flag -> table.isTrue(flag.toString()))
             .collect(Collectors.toSet()),
@@ -36,7 +37,9 @@ record VerificationConfigReader(Path folder) {
   }
 
   private static VerificationConfig.AllowEntry parseAllowEntry(TomlTableReader table) {
-    if (table.optionalString("result").equals(Optional.of(VerificationResultLabel.GENERATED.toString()))) {
+    if (table
+        .optionalString("result")
+        .equals(Optional.of(VerificationResultLabel.GENERATED.toString()))) {
       return parseGeneratedPathsEntry(table);
     }
     table.rejectUnknownKeys("package result sha256 reason", "");
@@ -48,7 +51,8 @@ record VerificationConfigReader(Path folder) {
         release.map(Release::name).orElseGet(() -> table.parseRequired("package", ProjectName::of)),
         release.map(Release::version),
         table.parseRequired(
-            "result", text -> ConfigReader.parseChoice(text, VerificationResultLabel.validForAllow())),
+            "result",
+            text -> ConfigReader.parseChoice(text, VerificationResultLabel.validForAllow())),
         table.optionalString("sha256"),
         table.parseRequired("reason", VerificationConfigReader::validateReason),
         List.of());

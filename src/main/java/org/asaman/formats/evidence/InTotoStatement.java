@@ -83,7 +83,8 @@ public record InTotoStatement(
     JsonNode bundle = parseJsonObject(content);
     rejectUnknownFields(bundle, "mediaType", "verificationMaterial", "dsseEnvelope");
     rejectUnless(
-        stringAt(bundle, "/mediaType").equals(BUNDLE_MEDIA_TYPE), AttestationRejectionReason.MEDIA_TYPE);
+        stringAt(bundle, "/mediaType").equals(BUNDLE_MEDIA_TYPE),
+        AttestationRejectionReason.MEDIA_TYPE);
     rejectUnknownFields(bundle.path("verificationMaterial"), "publicKey");
     rejectUnknownFields(bundle.at("/verificationMaterial/publicKey"), "hint");
     String keyHint = stringAt(bundle, "/verificationMaterial/publicKey/hint");
@@ -100,7 +101,8 @@ public record InTotoStatement(
     String payloadType = stringAt(envelope, "/payloadType");
     rejectUnless(allowedTypes.contains(payloadType), AttestationRejectionReason.PAYLOAD_TYPE);
     JsonNode signatures = envelope.path("signatures");
-    rejectUnless(signatures.isArray() && signatures.size() == 1, AttestationRejectionReason.SIGNATURES);
+    rejectUnless(
+        signatures.isArray() && signatures.size() == 1, AttestationRejectionReason.SIGNATURES);
     rejectUnknownFields(signatures.path(0), "sig", "keyid");
     byte[] payload = decodeBase64At(envelope, "/payload");
     byte[] signature = decodeBase64At(envelope, "/signatures/0/sig");
@@ -119,7 +121,8 @@ public record InTotoStatement(
 
   private static InTotoStatement parseStatement(JsonNode json) throws AttestationRejectedException {
     rejectUnknownFields(json, "_type", "subject", "predicateType", "predicate");
-    rejectUnless(stringAt(json, "/_type").equals(STATEMENT_TYPE), AttestationRejectionReason.STATEMENT);
+    rejectUnless(
+        stringAt(json, "/_type").equals(STATEMENT_TYPE), AttestationRejectionReason.STATEMENT);
     rejectUnless(json.path("predicate").isObject(), AttestationRejectionReason.STATEMENT);
     JsonNode subject = json.path("subject");
     rejectUnless(subject.isArray() && subject.size() == 1, AttestationRejectionReason.SUBJECT);

@@ -1,7 +1,7 @@
 package org.asaman.formats.evidence;
 
-import static org.asaman.formats.evidence.InTotoStatement.stringAt;
 import static org.asaman.formats.evidence.AttestationRejectionReason.rejectUnless;
+import static org.asaman.formats.evidence.InTotoStatement.stringAt;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -31,7 +31,8 @@ public record OssRebuildAttestation(
   /// result matches the published wheel. Throws unless `key` signed both.
   public static OssRebuildAttestation readVerified(byte[] content, VerifyingKey key)
       throws AttestationRejectedException {
-    rejectUnless(content.length <= InTotoStatement.MAX_FILE_BYTES, AttestationRejectionReason.TOO_LARGE);
+    rejectUnless(
+        content.length <= InTotoStatement.MAX_FILE_BYTES, AttestationRejectionReason.TOO_LARGE);
     Map<String, JsonNode> statements = new HashMap<>();
     for (String line : new String(content, StandardCharsets.UTF_8).lines().toList()) {
       JsonNode statement =
@@ -47,7 +48,8 @@ public record OssRebuildAttestation(
           AttestationRejectionReason.BUILDER);
       rejectUnless(statement.path("subject").size() == 1, AttestationRejectionReason.SUBJECT);
       String buildType = stringAt(statement, "/predicate/buildDefinition/buildType");
-      rejectUnless(statements.put(buildType, statement) == null, AttestationRejectionReason.BUILD_TYPE);
+      rejectUnless(
+          statements.put(buildType, statement) == null, AttestationRejectionReason.BUILD_TYPE);
     }
     JsonNode equivalence = statements.get(EQUIVALENCE_TYPE);
     JsonNode build = statements.get(REBUILD_TYPE);
@@ -63,19 +65,23 @@ public record OssRebuildAttestation(
     String sha256 = stringAt(equivalence, "/subject/0/digest/sha256");
     String rebuiltSha256 = stringAt(build, "/subject/0/digest/sha256");
     JsonNode parameters = build.at("/predicate/buildDefinition/externalParameters");
-    rejectUnless(stringAt(parameters, "/ecosystem").equals("pypi"), AttestationRejectionReason.OTHER_FILE);
-    rejectUnless(stringAt(parameters, "/artifact").equals(fileName), AttestationRejectionReason.OTHER_FILE);
+    rejectUnless(
+        stringAt(parameters, "/ecosystem").equals("pypi"), AttestationRejectionReason.OTHER_FILE);
+    rejectUnless(
+        stringAt(parameters, "/artifact").equals(fileName), AttestationRejectionReason.OTHER_FILE);
     JsonNode comparedArtifacts = equivalence.at("/predicate/buildDefinition/resolvedDependencies");
     rejectUnless(
         stringAt(comparedArtifacts, "/0/digest/sha256").equals(rebuiltSha256),
         AttestationRejectionReason.RESULT);
     rejectUnless(
-        stringAt(comparedArtifacts, "/1/digest/sha256").equals(sha256), AttestationRejectionReason.RESULT);
+        stringAt(comparedArtifacts, "/1/digest/sha256").equals(sha256),
+        AttestationRejectionReason.RESULT);
     for (JsonNode input : build.at("/predicate/buildDefinition/resolvedDependencies")) {
       if (stringAt(input, "/name").equals("build.fix.json")) {
         JsonNode definition =
             InTotoStatement.parseJsonObject(InTotoStatement.decodeBase64At(input, "/content"));
-        rejectUnless(definition.path("custom_stabilizers").isEmpty(), AttestationRejectionReason.LEFT_OUT);
+        rejectUnless(
+            definition.path("custom_stabilizers").isEmpty(), AttestationRejectionReason.LEFT_OUT);
       }
     }
     String finishTime = stringAt(build, "/predicate/runDetails/metadata/finishedOn");

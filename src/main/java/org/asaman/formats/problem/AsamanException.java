@@ -9,8 +9,8 @@ import java.util.Objects;
 
 /// An error that the user can fix, described by a [Problem].
 ///
-/// Any exception other than this one and [MachineSetupException] is a bug, and ends the program with exit
-/// code 70.
+/// Any exception other than this one and [MachineSetupException] is a bug, and ends the program
+/// with exit code 70.
 public final class AsamanException extends RuntimeException {
   /// Maps system-wide errors, such as a full disk, to advice for the user. This advice replaces the
   /// hint that the caller passed.

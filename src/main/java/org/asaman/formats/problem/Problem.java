@@ -110,7 +110,8 @@ public sealed interface Problem {
   ///
   /// @param message describes what changed
   /// @param projectToUpgrade the project to suggest for `asaman lock --upgrade`, or empty
-  record StaleLock(PinnedBuildInputsFile lock, String message, String projectToUpgrade) implements Problem {}
+  record StaleLock(PinnedBuildInputsFile lock, String message, String projectToUpgrade)
+      implements Problem {}
 
   /// An entry in a lock or similar file that contradicts the package's source, the user's settings
   /// or the index.

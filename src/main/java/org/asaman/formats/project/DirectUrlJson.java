@@ -1,11 +1,11 @@
 package org.asaman.formats.project;
 
 import java.util.Optional;
-import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -74,7 +74,8 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
             .limit(bodyLength)
             .map(line -> line.replaceFirst("^# ?", ""))
             .collect(Collectors.joining("\n", "\n".repeat(bodyStart), "\n"));
-    return Optional.of(new InlineScriptMetadata(file, TomlTableReader.parse(file.toString(), toml, "")));
+    return Optional.of(
+        new InlineScriptMetadata(file, TomlTableReader.parse(file.toString(), toml, "")));
   }
 
   private static void rejectStraySettings(Path file, List<String> lines, int startIndex) {

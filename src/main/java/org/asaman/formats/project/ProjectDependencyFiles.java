@@ -93,7 +93,8 @@ public final class ProjectDependencyFiles {
     }
     return ExceptionTranslator.read(
         file,
-        () -> new String(FileAccessTracker.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
+        () ->
+            new String(FileAccessTracker.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
   }
 
   /// Reads a file as UTF-8, up to the size limit for locks. Returns `""` if the file is missing.
@@ -102,7 +103,10 @@ public final class ProjectDependencyFiles {
   }
 
   private static Optional<Path> findFirstFile(Path folder, String... names) {
-    return Stream.of(names).map(folder::resolve).filter(FileAccessTracker::isRegularFile).findFirst();
+    return Stream.of(names)
+        .map(folder::resolve)
+        .filter(FileAccessTracker::isRegularFile)
+        .findFirst();
   }
 
   /// Returns the regular files in a folder that match a glob, sorted by name.

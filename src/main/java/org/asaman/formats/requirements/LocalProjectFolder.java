@@ -11,7 +11,8 @@ public record LocalProjectFolder(Path path, boolean editable) {
 
   /// Resolves a path or `file:` URL relative to the lock file's folder. Returns empty for any other
   /// URL.
-  public static Optional<LocalProjectFolder> resolve(String location, boolean editable, Path lockFile) {
+  public static Optional<LocalProjectFolder> resolve(
+      String location, boolean editable, Path lockFile) {
     return new UrlOrPathRequirement(Optional.empty(), location, editable, Optional.empty())
         .resolvePath(lockFile.resolveSibling(""))
         .map(path -> new LocalProjectFolder(path, editable));

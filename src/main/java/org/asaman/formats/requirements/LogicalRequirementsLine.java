@@ -43,7 +43,10 @@ record LogicalRequirementsLine(int number, String rawText, String expandedText) 
   }
 
   private static void addUnlessEmpty(
-      List<LogicalRequirementsLine> lines, int number, String joinedLine, Map<String, String> environment) {
+      List<LogicalRequirementsLine> lines,
+      int number,
+      String joinedLine,
+      Map<String, String> environment) {
     String rawText =
         PythonWhitespace.strip(
             joinedLine.contains("#")

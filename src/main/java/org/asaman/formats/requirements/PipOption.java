@@ -75,8 +75,7 @@ public enum PipOption {
       boolean isLong = argument.startsWith("--");
       int nameEnd = isLong ? argument.indexOf('=') : 2;
       boolean hasInlineValue = nameEnd >= 0 && nameEnd < argument.length();
-      PipOption option =
-          findByPrefix(hasInlineValue ? argument.substring(0, nameEnd) : argument);
+      PipOption option = findByPrefix(hasInlineValue ? argument.substring(0, nameEnd) : argument);
       String value = "";
       if (hasInlineValue) {
         value = argument.substring(isLong ? nameEnd + 1 : nameEnd);

@@ -34,7 +34,8 @@ public record Requirement(
     SortedSet<String> extras = parseExtras(scanner);
     scanner.skipSpaces();
     Optional<String> url = parseUrl(scanner);
-    VersionSpecifierSet specifier = url.isPresent() ? VersionSpecifierSet.ANY : parseSpecifiers(scanner);
+    VersionSpecifierSet specifier =
+        url.isPresent() ? VersionSpecifierSet.ANY : parseSpecifiers(scanner);
     scanner.skipSpaces();
     Optional<Marker> marker = Optional.empty();
     if (!scanner.atEnd()) {

@@ -122,7 +122,10 @@ public sealed interface RequirementTarget {
 
   /// A dependency that comes from a repository, a URL or a path instead of an index.
   record NonIndexDependency(
-      ProjectName project, Optional<Version> version, Optional<Marker> marker, DependencyUrlOrPath source)
+      ProjectName project,
+      Optional<Version> version,
+      Optional<Marker> marker,
+      DependencyUrlOrPath source)
       implements Unbuildable {
     @Override
     public Optional<ProjectName> name() {

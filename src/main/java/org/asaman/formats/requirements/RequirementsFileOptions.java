@@ -118,9 +118,7 @@ public record RequirementsFileOptions(
                 || occurrence.option() == PipOption.ONLY_BINARY)
         .forEach(occurrence ->
             applyProjectList(
-                noBinaryByProject,
-                occurrence.value(),
-                occurrence.option() == PipOption.NO_BINARY));
+                noBinaryByProject, occurrence.value(), occurrence.option() == PipOption.NO_BINARY));
     return name ->
         !onlyBinaryNames.contains(name)
             && noBinaryByProject.getOrDefault(

@@ -132,7 +132,8 @@ public record RequirementsReader(
     }
 
     private void parseText(Path file, String text, boolean isConstraint) {
-      List<LogicalRequirementsLine> logicalLines = LogicalRequirementsLine.parseAll(text, environment);
+      List<LogicalRequirementsLine> logicalLines =
+          LogicalRequirementsLine.parseAll(text, environment);
       int problemsBefore = problems.size();
       int linesBefore = lines.size();
       List<String> unrecognizedLines = new ArrayList<>();
@@ -199,7 +200,8 @@ public record RequirementsReader(
                       .filter(RequirementTarget.WorkspaceProject.class::isInstance));
     }
 
-    private void parseLine(LogicalRequirementsLine line, LineLocation origin, Path file, boolean isConstraint) {
+    private void parseLine(
+        LogicalRequirementsLine line, LineLocation origin, Path file, boolean isConstraint) {
       int optionsStart = findOptionsStart(line.expandedText());
       String requirement = PythonWhitespace.strip(line.expandedText().substring(0, optionsStart));
       // Split off the marker that uv may write after an editable, as in `-e ./foo ; os_name ==
@@ -208,8 +210,7 @@ public record RequirementsReader(
           line.expandedText()
               .substring(optionsStart)
               .split(" ; ", line.expandedText().matches("(-e|--editable).*") ? 2 : 1);
-      List<PipOption.Occurrence> options =
-          PipOption.parse(ShellTokenizer.split(parts[0]));
+      List<PipOption.Occurrence> options = PipOption.parse(ShellTokenizer.split(parts[0]));
       Optional<String> editableTarget =
           options.stream()
               .filter(occurrence -> occurrence.option() == PipOption.EDITABLE)
@@ -293,8 +294,7 @@ public record RequirementsReader(
       return new RequirementLine(origin, target, hashes.stream().distinct().toList(), settings);
     }
 
-    private void parseInclude(
-        List<PipOption.Occurrence> options, LineLocation origin, Path file) {
+    private void parseInclude(List<PipOption.Occurrence> options, LineLocation origin, Path file) {
       if (options.size() > 1) {
         throw origin.error("-r and -c stand alone on their line", "split the line");
       }
@@ -321,15 +321,13 @@ public record RequirementsReader(
     }
   }
 
-  private static boolean hasOption(
-      List<PipOption.Occurrence> options, PipOption option) {
+  private static boolean hasOption(List<PipOption.Occurrence> options, PipOption option) {
     return options.stream().anyMatch(occurrence -> occurrence.option() == option);
   }
 
   /// Makes a `--find-links` path absolute if it exists relative to the requirements file. Returns
   /// other options unchanged.
-  private static PipOption.Occurrence resolveFindLinks(
-      Path file, PipOption.Occurrence occurrence) {
+  private static PipOption.Occurrence resolveFindLinks(Path file, PipOption.Occurrence occurrence) {
     if (occurrence.option() == PipOption.FIND_LINKS) {
       try {
         Path path = file.resolveSibling(occurrence.value()).toAbsolutePath().normalize();
@@ -373,14 +371,16 @@ public record RequirementsReader(
   private static String readText(Path file) throws IOException {
     byte[] content = PipedInputBuffer.read(file);
     if (content.length > PipedInputBuffer.MAX_BYTES) {
-      throw new IllegalArgumentException("larger than " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB");
+      throw new IllegalArgumentException(
+          "larger than " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB");
     }
     return RequirementsFileDecoder.decode(content);
   }
 
   /// Returns true if the file is probably TOML, JSON or another format, because most of its lines
   /// failed to parse. One or two bad lines are usually treated as typos instead.
-  private static boolean looksLikeOtherFormat(List<LogicalRequirementsLine> lines, int unrecognizedCount) {
+  private static boolean looksLikeOtherFormat(
+      List<LogicalRequirementsLine> lines, int unrecognizedCount) {
     return unrecognizedCount * 2 > lines.size()
         && (unrecognizedCount > 2
             || (unrecognizedCount == 2 && lines.size() == 2)

@@ -65,7 +65,8 @@ public record VersionSpecifier(Operator operator, String version) {
     }
     Operator operator = Operator.parsePrefix(spec);
     VersionSpecifier specifier =
-        new VersionSpecifier(operator, PythonWhitespace.strip(spec.substring(operator.symbol.length())));
+        new VersionSpecifier(
+            operator, PythonWhitespace.strip(spec.substring(operator.symbol.length())));
     if (operator != Operator.ARBITRARY) {
       Version.parse(specifier.versionWithoutWildcard());
     }

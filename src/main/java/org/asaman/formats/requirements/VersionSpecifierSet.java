@@ -45,7 +45,8 @@ public record VersionSpecifierSet(List<VersionSpecifier> clauses) {
   }
 
   public VersionSpecifierSet and(VersionSpecifierSet other) {
-    return new VersionSpecifierSet(Stream.concat(clauses.stream(), other.clauses.stream()).toList());
+    return new VersionSpecifierSet(
+        Stream.concat(clauses.stream(), other.clauses.stream()).toList());
   }
 
   /// Returns true if the version satisfies every clause. Pre-releases are not filtered out.

@@ -14,7 +14,8 @@ public final class ClasspathResources {
   /// Returns the text of a file below `src/main/resources/org/asaman`.
   public static String text(String path) {
     try (InputStream in =
-        Objects.requireNonNull(ClasspathResources.class.getResourceAsStream("/org/asaman/" + path), path)) {
+        Objects.requireNonNull(
+            ClasspathResources.class.getResourceAsStream("/org/asaman/" + path), path)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -22,7 +22,8 @@ public record NativeLibraryProject(
       ClasspathResources.lines("formats/sbom/libraries.tsv")
           .map(line -> line.split("\t", -1))
           .map(row ->
-              new NativeLibraryProject(row[0], parseList(row[1]), parseList(row[2]), parseList(row[3])))
+              new NativeLibraryProject(
+                  row[0], parseList(row[1]), parseList(row[2]), parseList(row[3])))
           .toList();
 
   private static final Map<String, NativeLibraryProject> BY_NAME = indexByName();

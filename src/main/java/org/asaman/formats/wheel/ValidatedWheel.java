@@ -190,7 +190,8 @@ public final class ValidatedWheel implements AutoCloseable {
       }
     }
     for (String path : files.keySet()) {
-      boolean isSignature = unhashedPaths.contains(path) && !path.equals(WheelRecordFile.path(distInfo));
+      boolean isSignature =
+          unhashedPaths.contains(path) && !path.equals(WheelRecordFile.path(distInfo));
       errors.addIf(!isSignature && !listedPaths.contains(path), path, "is not listed in RECORD");
     }
   }

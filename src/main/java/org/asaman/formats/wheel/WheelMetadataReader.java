@@ -30,7 +30,8 @@ public final class WheelMetadataReader {
 
   /// Returns the headers of METADATA, which are empty if the wheel has no such file.
   public static PackageMetadataHeaders readHeaders(Path wheel) {
-    return PackageMetadataHeaders.parse(readMetadata(wheel, MAX_METADATA_BYTES).orElse(new byte[0]));
+    return PackageMetadataHeaders.parse(
+        readMetadata(wheel, MAX_METADATA_BYTES).orElse(new byte[0]));
   }
 
   /// Returns the wheel's `Requires-Dist` requirements. Skips malformed ones, which installers

@@ -57,7 +57,9 @@ final class WheelRecordCsv {
 
   /// Formats a row as Python's `csv` module does, with a trailing newline.
   static String formatRow(List<String> fields) {
-    return fields.stream().map(WheelRecordCsv::quoteIfNeeded).collect(Collectors.joining(",", "", "\n"));
+    return fields.stream()
+        .map(WheelRecordCsv::quoteIfNeeded)
+        .collect(Collectors.joining(",", "", "\n"));
   }
 
   private static String quoteIfNeeded(String field) {

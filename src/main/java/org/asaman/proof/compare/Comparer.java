@@ -59,7 +59,9 @@ public record Comparer(boolean functions) {
     String rightName = String.valueOf(right.getFileName());
     boolean wheels = leftName.endsWith(".whl") && rightName.endsWith(".whl");
     AsamanException.throwUsageIf(
-        !wheels && !(ArchiveFileExtensions.isSdist(leftName) && ArchiveFileExtensions.isSdist(rightName)),
+        !wheels
+            && !(ArchiveFileExtensions.isSdist(leftName)
+                && ArchiveFileExtensions.isSdist(rightName)),
         left + " and " + right + " are neither two wheels nor two sdists by their names",
         "name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip");
     return wheels;

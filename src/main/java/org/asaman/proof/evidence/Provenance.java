@@ -1,7 +1,7 @@
 package org.asaman.proof.evidence;
 
-import static org.asaman.formats.evidence.InTotoStatement.stringAt;
 import static org.asaman.formats.evidence.AttestationRejectionReason.rejectUnless;
+import static org.asaman.formats.evidence.InTotoStatement.stringAt;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.InTotoStatement;
-import org.asaman.formats.evidence.OssRebuildAttestation;
 import org.asaman.formats.evidence.AttestationRejectedException;
 import org.asaman.formats.evidence.AttestationRejectionReason;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.OssRebuildAttestation;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.model.Cause;

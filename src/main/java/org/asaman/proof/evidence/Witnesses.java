@@ -18,10 +18,10 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.InTotoStatement;
-import org.asaman.formats.evidence.OssRebuildAttestation;
 import org.asaman.formats.evidence.AttestationRejectedException;
 import org.asaman.formats.evidence.AttestationRejectionReason;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.OssRebuildAttestation;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -221,11 +221,15 @@ public record Witnesses(
 
   /// What a statement says of the wheel, once every field is found to be about it.
   private Vote judged(
-      TrustedBuildersConfig.TrustedBuilder builder, Provenance said, Question asked, Votes.File statement)
+      TrustedBuildersConfig.TrustedBuilder builder,
+      Provenance said,
+      Question asked,
+      Votes.File statement)
       throws AttestationRejectedException {
     rejectUnless(builder.isTrustedAt(said.time()), AttestationRejectionReason.NOT_VALID_THEN);
     rejectUnless(
-        said.source().orElse(asked.source()).equals(asked.source()), AttestationRejectionReason.SOURCE);
+        said.source().orElse(asked.source()).equals(asked.source()),
+        AttestationRejectionReason.SOURCE);
     String file = said.published().map(Provenance.Published::file).orElse(said.file());
     rejectUnless(file.equals(asked.wheel().fileName()), AttestationRejectionReason.OTHER_FILE);
     Result result = Result.MATCH;
@@ -235,7 +239,8 @@ public record Witnesses(
     Optional<Votes.File> other = Optional.empty();
     if (said.published().isPresent()) {
       Provenance.Published published = said.published().get();
-      rejectUnless(published.sha256().equals(asked.sha256()), AttestationRejectionReason.OTHER_CONTENT);
+      rejectUnless(
+          published.sha256().equals(asked.sha256()), AttestationRejectionReason.OTHER_CONTENT);
       Result signed =
           strictness.result(
               published.lenient().orElse(published.result()), published.lenient().isPresent());
@@ -244,7 +249,8 @@ public record Witnesses(
           signed.isAsGoodAs(Result.COMPILED)
               && (signed != Result.MATCH
                   || (strictness == Strictness.STRICT && !said.isPlainRebuild()));
-      rejectUnless(!byRules || strictness.trusts(published.rules()), AttestationRejectionReason.OLD_RULES);
+      rejectUnless(
+          !byRules || strictness.trusts(published.rules()), AttestationRejectionReason.OLD_RULES);
       noted =
           signed != published.result()
               || (byRules && !Strictness.NOTES_FAIL.trusts(published.rules()));

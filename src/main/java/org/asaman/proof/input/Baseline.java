@@ -37,7 +37,9 @@ public record Baseline(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS =
       Stream.of(
               List.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
-              PackageManager.lockAdapters().flatMap(format -> format.settingsFiles().stream()).toList(),
+              PackageManager.lockAdapters()
+                  .flatMap(format -> format.settingsFiles().stream())
+                  .toList(),
               List.of(".python-version"))
           .flatMap(List::stream)
           .toList();

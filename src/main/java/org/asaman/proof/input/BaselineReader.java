@@ -21,8 +21,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -36,12 +36,12 @@ import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.PipOption;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.model.Since;
@@ -135,7 +135,9 @@ public final class BaselineReader {
     ApplicableRequirements old =
         read(
             older,
-            UnixFileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(input.path())).verify());
+            UnixFileOwnership.readConfigBeside(
+                    ProjectDependencyFiles.settingsLookupPath(input.path()))
+                .verify());
     for (Path file : old.file().files()) {
       for (Path current : input.file().files()) {
         if (Files.exists(current) && Files.isSameFile(file, current)) {
@@ -149,9 +151,10 @@ public final class BaselineReader {
         : allNew(input, "the indexes changed");
   }
 
-  private List<Dependency> ofRevision(ApplicableRequirements input, Path today, Baseline.Earlier earlier)
-      throws IOException {
-    ProjectConfig now = UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
+  private List<Dependency> ofRevision(
+      ApplicableRequirements input, Path today, Baseline.Earlier earlier) throws IOException {
+    ProjectConfig now =
+        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
     ProjectConfig before;
     try {
       before = earlier.settings();
@@ -194,7 +197,8 @@ public final class BaselineReader {
     }
   }
 
-  private SettingsDiff compareSettings(ProjectConfig before, ProjectConfig now, Baseline.Earlier earlier) {
+  private SettingsDiff compareSettings(
+      ProjectConfig before, ProjectConfig now, Baseline.Earlier earlier) {
     Path file =
         Path.of(
             now.file().isEmpty()
@@ -216,7 +220,8 @@ public final class BaselineReader {
   private ApplicableRequirements read(Path file, VerificationConfig settings) {
     GroupAndExtraSelection chosen =
         selection.withAll(
-            settings.isEnabled(VerificationFlag.ALL_GROUPS), settings.isEnabled(VerificationFlag.ALL_EXTRAS));
+            settings.isEnabled(VerificationFlag.ALL_GROUPS),
+            settings.isEnabled(VerificationFlag.ALL_EXTRAS));
     ApplicableRequirements input =
         new InputFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());
@@ -251,7 +256,8 @@ public final class BaselineReader {
   }
 
   /// Notes a change, and returns whether they are the same.
-  private boolean compareIndexes(ApplicableRequirements input, List<String> before, List<String> after) {
+  private boolean compareIndexes(
+      ApplicableRequirements input, List<String> before, List<String> after) {
     if (!before.equals(after)) {
       loosened.add(
           new SettingChange(

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexProjectPage;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.digest.Digest;
@@ -22,8 +22,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Publisher;
 import org.asaman.proof.recipe.Recipe;
@@ -117,7 +117,8 @@ public record HostedWheels(CacheStore store, PackageIndexClient index) {
                         Problem.NotFound.SDIST, index.describeLocations(), "")));
     List<DistributionFile> all = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
-    VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
+    VersionSpecifierSet pin =
+        VersionSpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
     Predicate<DistributionFile> own = file -> file.version(name).filter(pin::contains).isPresent();
     return new Files(
         Optional.of(file(wheel)),

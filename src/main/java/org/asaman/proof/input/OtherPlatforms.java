@@ -22,7 +22,8 @@ import org.asaman.proof.model.Dependency;
 final class OtherPlatforms {
   private OtherPlatforms() {}
 
-  static List<RequirementLine> lines(ApplicableRequirements input, GroupAndExtraSelection selection) {
+  static List<RequirementLine> lines(
+      ApplicableRequirements input, GroupAndExtraSelection selection) {
     List<Problem> problems = new ArrayList<>();
     RequirementsFile file =
         DependencyFileReader.isLock(input.path())

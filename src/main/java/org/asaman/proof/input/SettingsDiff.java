@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.GitRepositoryConfig;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.PrintableText;
@@ -41,7 +41,8 @@ final class SettingsDiff {
   private final List<SettingChange> loosened = new ArrayList<>();
 
   /// @param relocate turns the paths in an earlier value into today's
-  SettingsDiff(ProjectConfig before, ProjectConfig after, String file, UnaryOperator<String> relocate) {
+  SettingsDiff(
+      ProjectConfig before, ProjectConfig after, String file, UnaryOperator<String> relocate) {
     this.before = before;
     this.after = after;
     this.file = file;
@@ -94,7 +95,8 @@ final class SettingsDiff {
   }
 
   /// The decisions that the other settings lack. A new reason makes no new decision.
-  private static Stream<AcceptedFinding> onlyIn(VerificationConfig settings, VerificationConfig others) {
+  private static Stream<AcceptedFinding> onlyIn(
+      VerificationConfig settings, VerificationConfig others) {
     Function<AcceptedFinding, List<?>> effect =
         one -> List.of(one.name(), one.check(), one.subject(), one.seenIn());
     Set<List<?>> known = others.acceptedFindings().stream().map(effect).collect(Collectors.toSet());
@@ -215,7 +217,8 @@ final class SettingsDiff {
     earlier.keySet().forEach(name -> add(Kind.BUILDER_REMOVED, name, "", ""));
   }
 
-  private void compareBuilder(TrustedBuildersConfig.TrustedBuilder old, TrustedBuildersConfig.TrustedBuilder now) {
+  private void compareBuilder(
+      TrustedBuildersConfig.TrustedBuilder old, TrustedBuildersConfig.TrustedBuilder now) {
     now.keys().stream()
         .filter(key -> !old.keys().contains(key))
         .forEach(key -> add(Kind.BUILDER_KEY, now.name(), "", key.id()));

@@ -14,7 +14,10 @@ import org.asaman.proof.stress.Verdict;
 ///
 /// @param input names the indexes
 public record SyncedWheels(
-    BuildRequest request, ApplicableRequirements input, List<Own> built, List<Published> published) {
+    BuildRequest request,
+    ApplicableRequirements input,
+    List<Own> built,
+    List<Published> published) {
   /// A wheel that the project builds.
   ///
   /// @param verdict how it compares with its rebuild; empty if none has run yet

@@ -37,13 +37,13 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
+import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -178,7 +178,8 @@ public final class VerifyTargets {
                     wheel
                         .release()
                         .map(own ->
-                            VersionSpecifierSet.pinnedTo(pin.release().version()).contains(own.version())))
+                            VersionSpecifierSet.pinnedTo(pin.release().version())
+                                .contains(own.version())))
                 .orElse(true));
   }
 
@@ -274,7 +275,8 @@ public final class VerifyTargets {
     }
     folders.add(folder);
     for (Path file :
-        FolderArgumentExpander.listMatching(folder, WHEEL, "holds no wheel, lock or requirements file")) {
+        FolderArgumentExpander.listMatching(
+            folder, WHEEL, "holds no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
         wheel(file, false);
@@ -377,12 +379,12 @@ public final class VerifyTargets {
   private static boolean allowsWheels(ApplicableRequirements input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
-        .anyMatch(use ->
-            use.option() == PipOption.ONLY_BINARY || use.value().contains(":none:"));
+        .anyMatch(use -> use.option() == PipOption.ONLY_BINARY || use.value().contains(":none:"));
   }
 
   /// Adds the packages whose markers do not hold here.
-  public void addOtherPlatforms(List<ApplicableRequirements> inputs, GroupAndExtraSelection selection) {
+  public void addOtherPlatforms(
+      List<ApplicableRequirements> inputs, GroupAndExtraSelection selection) {
     Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
     inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
     dropRepeated();
@@ -496,7 +498,8 @@ public final class VerifyTargets {
   }
 
   private static String python(WheelWithBuildRecord wheel) {
-    return new PythonVersionName(wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
+    return new PythonVersionName(
+            wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
         .minor();
   }
 }

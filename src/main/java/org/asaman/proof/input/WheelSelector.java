@@ -24,8 +24,8 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -41,7 +41,10 @@ public record WheelSelector(
     HostedWheels.Kind kind,
     boolean allPlatforms) {
   public WheelSelector(
-      CacheStore store, PackageIndexClient index, PythonInterpreter python, HostedWheels.Kind kind) {
+      CacheStore store,
+      PackageIndexClient index,
+      PythonInterpreter python,
+      HostedWheels.Kind kind) {
     this(store, index, python, kind, false);
   }
 

@@ -3,9 +3,9 @@ package org.asaman.proof.model;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Release;
 
 /// What a problem with one release means for its result.

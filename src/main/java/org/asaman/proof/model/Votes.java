@@ -67,7 +67,8 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
 
   /// Whether a rebuild on this machine is among them.
   public boolean fromHere() {
-    return votes.stream().anyMatch(vote -> vote.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME));
+    return votes.stream()
+        .anyMatch(vote -> vote.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME));
   }
 
   /// How many agree, and what the others say. What came of a rebuild here is shown anyway.

@@ -60,7 +60,8 @@ public record Objection(
     } else if (!withoutFiles(outcome).isAsGoodAs(require)) {
       all.add(
           switch (outcome) {
-            case Screening _ -> cause(Check.QUICK, VerificationResultLabel.TRACED, "", sha256, filename);
+            case Screening _ ->
+                cause(Check.QUICK, VerificationResultLabel.TRACED, "", sha256, filename);
             case NotRun _ when !outcome.causes().isEmpty() ->
                 cause(Check.REBUILD, outcome.causes().getFirst(), "", sha256, filename);
             case NotRun _, RebuildOutcome _ ->

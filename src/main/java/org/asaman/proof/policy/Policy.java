@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
@@ -214,7 +214,9 @@ public record Policy(Result require, VerificationConfig config) {
     if (!open.isVerified()) {
       Optional<VerificationConfig.AllowEntry> exception =
           exception(
-              release, List.of(open.word(), VerificationResultLabel.REPOSITORY_DIFFERS), open.file().sha256());
+              release,
+              List.of(open.word(), VerificationResultLabel.REPOSITORY_DIFFERS),
+              open.file().sha256());
       if (exception.isEmpty()) {
         return new Decision<>(Ruling.FAILS, open, used, review);
       }

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -27,7 +27,8 @@ public record StaleException(VerificationConfig.AllowEntry exception, Why why) {
   /// Finds them all.
   ///
   /// @param inputs the lock and requirements files of the run
-  public static List<StaleException> in(VerificationConfig config, Verification run, List<Path> inputs) {
+  public static List<StaleException> in(
+      VerificationConfig config, Verification run, List<Path> inputs) {
     List<VerificationConfig.AllowEntry> used = run.exceptions();
     return config.allow().stream()
         .filter(exception -> !used.contains(exception))
@@ -74,7 +75,8 @@ public record StaleException(VerificationConfig.AllowEntry exception, Why why) {
         && exception.version().map(release.version()::equals).orElse(true);
   }
 
-  private static boolean mayCover(VerificationConfig.AllowEntry exception, Coverage.LeftOut leftOut) {
+  private static boolean mayCover(
+      VerificationConfig.AllowEntry exception, Coverage.LeftOut leftOut) {
     try {
       return names(exception, WheelName.parse(leftOut.name()).release());
     } catch (IllegalArgumentException _) {
@@ -84,7 +86,8 @@ public record StaleException(VerificationConfig.AllowEntry exception, Why why) {
   }
 
   /// Whether the check that the exception is for ran, and gave another result.
-  private static boolean contradicts(VerificationResult wheel, VerificationConfig.AllowEntry exception) {
+  private static boolean contradicts(
+      VerificationResult wheel, VerificationConfig.AllowEntry exception) {
     // A strict run still needs the exception.
     if (!wheel.notes().isEmpty()) {
       return false;

@@ -20,7 +20,8 @@ public record EggInfo(
     if (files instanceof CommitFiles) {
       return new EggInfo(new PackageMetadataHeaders(List.of()), List.of(), List.of());
     }
-    PackageMetadataHeaders pkgInfo = PackageMetadataHeaders.parse(files.content("PKG-INFO").orElse(new byte[0]));
+    PackageMetadataHeaders pkgInfo =
+        PackageMetadataHeaders.parse(files.content("PKG-INFO").orElse(new byte[0]));
     Optional<String> folder =
         files.paths().stream()
             .filter(path -> project.mayUseSetuptools() && path.endsWith(".egg-info/PKG-INFO"))

@@ -82,7 +82,9 @@ public record Project(
   private static Project read(ProjectFolder folder, TomlTableReader pyproject) {
     TomlTableReader system = pyproject.tableAt("build-system");
     TomlTableReader caller =
-        system.optionalString("build-backend").equals(Optional.of(PyprojectBuildSystem.ASAMAN_BACKEND))
+        system
+                .optionalString("build-backend")
+                .equals(Optional.of(PyprojectBuildSystem.ASAMAN_BACKEND))
             ? pyproject.tableAt("tool.asaman")
             : system;
     String module =

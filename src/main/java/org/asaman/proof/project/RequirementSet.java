@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Compares requirements by what they install, since backends rewrite versions and markers.
 ///
@@ -158,7 +158,8 @@ public final class RequirementSet {
   }
 
   /// Whether two sets of alternatives allow the same versions.
-  public static boolean sameVersions(List<VersionSpecifierSet> one, List<VersionSpecifierSet> other) {
+  public static boolean sameVersions(
+      List<VersionSpecifierSet> one, List<VersionSpecifierSet> other) {
     String both = one + " " + other;
     return one.isEmpty() == other.isEmpty()
         && both.length() < 2000

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -169,7 +169,8 @@ public record Compilation(
           linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
     }
     return (adjustments.contains(Adjustment.CARGO_TARGET)
-            ? variant.withVariable("CARGO_BUILD_TARGET", LinuxTargetPlatform.BUILD_HOST.triple("unknown"))
+            ? variant.withVariable(
+                "CARGO_BUILD_TARGET", LinuxTargetPlatform.BUILD_HOST.triple("unknown"))
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
         .withRunnerOption(

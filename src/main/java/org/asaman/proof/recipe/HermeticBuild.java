@@ -39,7 +39,9 @@ public record HermeticBuild(
   }
 
   public PublishedWheelRebuilder.RebuiltWheel build(
-      PublishedWheelRebuilder builds, SourcePackage source, PublishedWheelRebuilder.ToolSelection tools)
+      PublishedWheelRebuilder builds,
+      SourcePackage source,
+      PublishedWheelRebuilder.ToolSelection tools)
       throws InterruptedException {
     return builds
         .withHermeticToolchain(pinned(), epoch)

@@ -194,7 +194,8 @@ public record Recipe(
 
   /// Its own tools; `from` names the recipe in messages.
   public PublishedWheelRebuilder.ToolSelection.Exact exactTools(Path from) {
-    return new PublishedWheelRebuilder.ToolSelection.Exact(tools.stream().map(Tool::pin).toList(), from);
+    return new PublishedWheelRebuilder.ToolSelection.Exact(
+        tools.stream().map(Tool::pin).toList(), from);
   }
 
   /// The versions of its tools, for a build that may need others too.

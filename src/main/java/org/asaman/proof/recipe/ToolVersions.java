@@ -14,7 +14,8 @@ import org.asaman.formats.requirements.Requirement;
 public final class ToolVersions {
   private ToolVersions() {}
 
-  public static SourcePackage constrain(SourcePackage source, PublishedWheelRebuilder.ToolSelection tools) {
+  public static SourcePackage constrain(
+      SourcePackage source, PublishedWheelRebuilder.ToolSelection tools) {
     return tools instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolved
         ? source.with(
             source
@@ -26,7 +27,9 @@ public final class ToolVersions {
   /// What is installed beside the source's requirements: the user's tools, and those `allowed`.
   static PublishedWheelRebuilder.ToolSelection added(
       SourcePackage source, PublishedWheelRebuilder.ToolSelection tools, Set<String> allowed) {
-    return tools instanceof PublishedWheelRebuilder.ToolSelection.Resolved(List<String> pins, Instant asOf)
+    return tools
+            instanceof
+            PublishedWheelRebuilder.ToolSelection.Resolved(List<String> pins, Instant asOf)
         ? new PublishedWheelRebuilder.ToolSelection.Resolved(
             Stream.concat(
                     source.config().extraBuildRequires().stream(),

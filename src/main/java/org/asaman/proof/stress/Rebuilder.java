@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
 import org.asaman.engine.build.rebuild.StressTestRebuilder.RebuildResult;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -176,7 +176,8 @@ public record Rebuilder(
     private Verdict elsewhere() throws InterruptedException {
       List<StressFinding> causes = new ArrayList<>();
       boolean fromFirst = clusters.size() > 1 && !ready.isBackendResultCached();
-      for (RemoteBuildClient cluster : fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
+      for (RemoteBuildClient cluster :
+          fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
         String on = "on " + cluster.name();
         RebuildResult rebuilt = rebuilds.rebuildOn(cluster, ready, what -> phase(on + ": " + what));
         made.add(comparer.told(on, rebuilt));

@@ -65,8 +65,8 @@ record BuildRecordCheck(
 
   private static final int MOST_SHOWN = 20;
 
-  IdentityHashMap<WheelRebuildRequest, VerificationResult> rebuild(
-      List<WheelRebuildRequest> builds) throws InterruptedException {
+  IdentityHashMap<WheelRebuildRequest, VerificationResult> rebuild(List<WheelRebuildRequest> builds)
+      throws InterruptedException {
     IdentityHashMap<WheelRebuildRequest, VerificationResult> results = new IdentityHashMap<>();
     IdentityHashMap<WheelRebuildRequest, Votes> votes = new IdentityHashMap<>();
     Map<WheelRebuildRequest.BatchKey, List<WheelRebuildRequest>> batches = new LinkedHashMap<>();
@@ -99,9 +99,7 @@ record BuildRecordCheck(
   }
 
   private VerificationResult withVotes(
-      WheelRebuildRequest build,
-      Verdict verdict,
-      IdentityHashMap<WheelRebuildRequest, Votes> all) {
+      WheelRebuildRequest build, Verdict verdict, IdentityHashMap<WheelRebuildRequest, Votes> all) {
     VerificationResult result = rebuilt(build, verdict);
     Votes votes = all.get(build);
     return votes == null

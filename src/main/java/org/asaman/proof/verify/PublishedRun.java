@@ -215,7 +215,8 @@ final class PublishedRun {
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
   static PythonInterpreter interpreter(
       BuildService.RebuildSession builds, List<VirtualEnvironment> environments) {
-    List<PythonInterpreter> all = builds.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
+    List<PythonInterpreter> all =
+        builds.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
     if (environments.isEmpty()) {
       return all.getFirst();
     }

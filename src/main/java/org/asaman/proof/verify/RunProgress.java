@@ -49,6 +49,8 @@ record RunProgress(ProgressListener listener, Policy policy) {
           default -> ProgressEvent.Outcome.FAILED;
         };
     return new ProgressEvent.Finished(
-        release.displayName(), outcome, word == VerificationResultLabel.DIFFERS ? "" : word.toString());
+        release.displayName(),
+        outcome,
+        word == VerificationResultLabel.DIFFERS ? "" : word.toString());
   }
 }

@@ -50,7 +50,8 @@ record SeedWheels(InstalledCheck check) {
             python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
             Path.of("/usr/share/python-wheels"))
         .flatMap(place ->
-            ProjectDependencyFiles.glob(place, release.name() + "-" + release.version() + "-*.whl").stream())
+            ProjectDependencyFiles.glob(place, release.name() + "-" + release.version() + "-*.whl")
+                .stream())
         .map(this::repacked)
         .filter(wheel -> check.isInstalled(release, wheel))
         .findFirst();

@@ -74,7 +74,10 @@ final class SourceCheck {
             service.environment(),
             listener);
     config =
-        builds.inputs().stream().map(ApplicableRequirements::config).findFirst().orElse(ProjectConfig.NONE);
+        builds.inputs().stream()
+            .map(ApplicableRequirements::config)
+            .findFirst()
+            .orElse(ProjectConfig.NONE);
     pythons =
         options.quick() || options.rebuild() == RebuildMode.NEVER ? List.of() : builds.rebuilders();
   }

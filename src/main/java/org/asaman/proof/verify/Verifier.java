@@ -19,8 +19,8 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.VerificationPythonFinder;
-import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -79,7 +79,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = synced.coverage();
-    Lazy<ExpectedBuildInputsFinder> locks = new Lazy<>(() -> service.newUserLockFinder(request, listener));
+    Lazy<ExpectedBuildInputsFinder> locks =
+        new Lazy<>(() -> service.newUserLockFinder(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
     unrecorded.forEach(one ->
         one.refusal()
@@ -200,7 +201,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   private List<VerificationResult> verifyRecorded(
-      List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder locks) throws InterruptedException {
+      List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder locks)
+      throws InterruptedException {
     try (BuildService.RebuildSession builds =
         builds(VerificationPythonFinder.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
@@ -308,7 +310,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     return options
         .selection()
         .withAll(
-            settings.isEnabled(VerificationFlag.ALL_GROUPS), settings.isEnabled(VerificationFlag.ALL_EXTRAS));
+            settings.isEnabled(VerificationFlag.ALL_GROUPS),
+            settings.isEnabled(VerificationFlag.ALL_EXTRAS));
   }
 
   private CheckSequence checks(BuildService.RebuildSession builds) {

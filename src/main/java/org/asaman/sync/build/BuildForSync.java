@@ -47,7 +47,8 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
   }
 
   @Override
-  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, PythonInterpreter python) {
+  public TargetBuildPlan.Destination destination(
+      SyncPlan plan, SyncTarget target, PythonInterpreter python) {
     BuildLock lock = target.lock();
     PinnedBuildInputsFile file = planner.inputFiles().lockOf(plan.request().input()).file();
     if (!lock.isFor(python)) {

@@ -25,5 +25,6 @@ public interface BuildPurpose {
   BuildRequest request(SyncPlan plan, SyncTarget target);
 
   /// Returns what receives the wheels that `python` is about to build.
-  TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, PythonInterpreter python);
+  TargetBuildPlan.Destination destination(
+      SyncPlan plan, SyncTarget target, PythonInterpreter python);
 }

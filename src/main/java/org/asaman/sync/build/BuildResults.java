@@ -20,7 +20,9 @@ import org.asaman.sync.read.WheelFile;
 /// @param failedOn each failed package, with the target for which it first failed. It is not built
 ///   again for other Pythons or platforms
 public record BuildResults(
-    SyncPlan plan, List<PackageBuildOutcome> outcomes, Map<ProjectName, PythonBuildTarget> failedOn) {
+    SyncPlan plan,
+    List<PackageBuildOutcome> outcomes,
+    Map<ProjectName, PythonBuildTarget> failedOn) {
   public static BuildResults start(SyncPlan plan) {
     return new BuildResults(plan, List.of(), Map.of());
   }

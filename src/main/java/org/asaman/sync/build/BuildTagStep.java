@@ -39,7 +39,8 @@ record BuildTagStep(CacheStore store) {
   private WheelFile tag(WheelFile wheel, CachingWheelCanonicalizer forms) {
     BuildBackendResponse.Built tagged =
         forms.withAutoBuildTag(
-            new BuildBackendResponse.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
+            new BuildBackendResponse.Built(
+                wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
     return new WheelFile(
         store.materializeTempFile(tagged.digest(), tagged.fileName()),
         tagged.digest(),

@@ -32,7 +32,8 @@ record FailureSummary(
   AsamanException of(List<PackageBuildOutcome.Failed> all) {
     Map<String, PackageBuildOutcome.Failed> failures = new TreeMap<>();
     all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
-    List<Problem> problems = all.stream().map(PackageBuildOutcome.Failed::problem).distinct().toList();
+    List<Problem> problems =
+        all.stream().map(PackageBuildOutcome.Failed::problem).distinct().toList();
     List<String> lines = new ArrayList<>();
     Set<OnlyBinaryEntry> published = new TreeSet<>();
     boolean fix = false;

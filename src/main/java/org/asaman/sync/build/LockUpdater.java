@@ -91,7 +91,8 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
 
   /// Decides what to lock and build for one Python. If a package already has a wheel that might be
   /// reused, it is locked but not built.
-  private static TargetBuildPlan target(LockUpdatePlan lock, LockedInterpreter python, BuildResults results) {
+  private static TargetBuildPlan target(
+      LockUpdatePlan lock, LockedInterpreter python, BuildResults results) {
     SyncPlan plan = results.plan();
     Set<Path> outdated =
         plan.wheels().stream()

@@ -194,7 +194,8 @@ final class Prefetch implements AutoCloseable {
       InstallerConfig installer = target.input().installer();
       SourcePackage source =
           sources
-              .fetch(new SdistFetchRequest.FromRequirement(line, installer.config(), Optional.empty()))
+              .fetch(
+                  new SdistFetchRequest.FromRequirement(line, installer.config(), Optional.empty()))
               .with(installer.forPackage(name));
       submit(fromChannel, () -> layOutRoot(choosePins(source)));
       source.buildRequirements().stream()

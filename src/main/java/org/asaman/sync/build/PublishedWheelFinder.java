@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
@@ -29,7 +29,8 @@ final class PublishedWheelFinder {
 
   private final SyncPlan plan;
   private final Lazy<SdistFinder> finder;
-  private final ComputeOnceMap<RequirementLine, Optional<List<WheelName>>> wheels = new ComputeOnceMap<>();
+  private final ComputeOnceMap<RequirementLine, Optional<List<WheelName>>> wheels =
+      new ComputeOnceMap<>();
   private volatile boolean indexFailed;
 
   PublishedWheelFinder(SyncPlan plan, BuildPlanner planner) {

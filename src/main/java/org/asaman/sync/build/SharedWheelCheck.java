@@ -88,7 +88,8 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
             target.lock(),
             List.of(),
             List.of());
-    TargetBuildPlan.Destination test = new TargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
+    TargetBuildPlan.Destination test =
+        new TargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
     return PackageBuildOutcome.failures(
         engine.build(new TargetBuildPlan(system, Optional.empty(), test), planner).outcomes());
   }

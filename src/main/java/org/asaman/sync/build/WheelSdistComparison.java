@@ -47,7 +47,8 @@ record WheelSdistComparison(BuildService engine, ProgressListener log) {
     Policy policy =
         Policy.of(
             Optional.of(VerificationResultLabel.COMPILED),
-            UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(plan.request().input()))
+            UnixFileOwnership.readVerifyConfig(
+                    ProjectDependencyFiles.settingsLookupPath(plan.request().input()))
                 .verify());
     try {
       new Verifier(

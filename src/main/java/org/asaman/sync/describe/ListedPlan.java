@@ -24,7 +24,10 @@ public final class ListedPlan {
   ///
   /// @throws AsamanException if the project needs a sync
   public static SyncPlan read(
-      ProjectLayout layout, Path output, Map<String, String> variables, Supplier<PythonInterpreter> host)
+      ProjectLayout layout,
+      Path output,
+      Map<String, String> variables,
+      Supplier<PythonInterpreter> host)
       throws InterruptedException {
     SyncPlan committed =
         SyncPlan.of(

@@ -12,7 +12,8 @@ import org.asaman.sync.verified.VerifiedFileCheck;
 ///
 /// @param markers evaluated lazily, as that may start this machine's Python
 /// @param target its version and platform; empty to list the wheels of all targets
-record MarkerEnvironment(Supplier<Map<String, String>> markers, Optional<PythonBuildTarget> target) {
+record MarkerEnvironment(
+    Supplier<Map<String, String>> markers, Optional<PythonBuildTarget> target) {
   static MarkerEnvironment of(Supplier<PythonInterpreter> python) {
     return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());
   }

@@ -94,7 +94,10 @@ public record VerifiedFileWriter(
   /// @param withoutWheels true to check names and versions only, without reading any wheel
   /// @param command the command that regenerates the file, for the error message
   public Generated check(
-      Path input, UnaryOperator<GroupAndExtraSelection> options, boolean withoutWheels, String command)
+      Path input,
+      UnaryOperator<GroupAndExtraSelection> options,
+      boolean withoutWheels,
+      String command)
       throws InterruptedException {
     HashSource source = source(input, !withoutWheels);
     GroupAndExtraSelection selection =
@@ -129,7 +132,8 @@ public record VerifiedFileWriter(
             listener)
         : new FolderHashes(
             layout,
-            wheels.orElseGet(() -> UnixFileOwnership.readConfigBeside(input).forInput(input).output()),
+            wheels.orElseGet(
+                () -> UnixFileOwnership.readConfigBeside(input).forInput(input).output()),
             variables,
             host(),
             listener);
@@ -210,7 +214,8 @@ public record VerifiedFileWriter(
     return new Witnesses(
         trust.withQuorum(count),
         Result.MATCH,
-        PackageIndexClient.withoutIndex(Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
+        PackageIndexClient.withoutIndex(
+            Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
         _ -> {},
         listener);
   }

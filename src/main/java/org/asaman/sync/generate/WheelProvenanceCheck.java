@@ -49,7 +49,10 @@ public final class WheelProvenanceCheck {
         new Lazy<>(() ->
             new InstallerConfigReader(
                     input.path(), input.applicableLines(markers.get()), environment, markers.get())
-                .read(UnixFileOwnership.readConfigBeside(input.path()), input.optionLines(), Set.of()));
+                .read(
+                    UnixFileOwnership.readConfigBeside(input.path()),
+                    input.optionLines(),
+                    Set.of()));
     this.listener = listener;
   }
 

@@ -40,7 +40,8 @@ interface EnvironmentAdapter {
   /// Returns the executable to ask for the environment, or empty to use [#guessLocation].
   ///
   /// @param onPath the manager's executable, if it is on `PATH`
-  default Optional<Path> executable(Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
+  default Optional<Path> executable(
+      Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
     return onPath;
   }
 

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.OutputFolderInputFilter;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -33,7 +33,8 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
 /// Creates the virtual environment, and installs and removes its packages with the bundled uv.
-record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment environment, PythonInterpreter python) {
+record EnvironmentInstaller(
+    ProcessWideBuildContext host, ProjectEnvironment environment, PythonInterpreter python) {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final int MAX_ERROR_LINES = 20;
   private static final List<String> UV_INDEX_VARIABLES =

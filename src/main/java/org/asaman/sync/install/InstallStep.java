@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -159,7 +159,8 @@ public final class InstallStep {
               .filter(release -> !wanted.has(release.name()) && !local.has(environment, release))
               .toList();
       List<WheelFile> wheels = wanted.toInstall(environment, drift);
-      List<LocalProjectFolder> folders = round == 0 ? local.toInstall(environment, drift) : List.of();
+      List<LocalProjectFolder> folders =
+          round == 0 ? local.toInstall(environment, drift) : List.of();
       List<Release> obsolete =
           unplanned.toRemove(environment, others, manifest, venv.isProjectLocal());
       if (round < MAX_ROUNDS && !(obsolete.isEmpty() && wheels.isEmpty() && folders.isEmpty())) {
@@ -211,7 +212,8 @@ public final class InstallStep {
         data.stream().map(stray -> PrintableText.escape(stray.member())).toList());
   }
 
-  private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalProjectFolder> folders) {
+  private void apply(
+      List<Release> obsolete, List<WheelFile> wheels, List<LocalProjectFolder> folders) {
     // The package manager runs the environment's Python, which executes any installed `.pth` file.
     // So install the wheels afterwards, unless the manager itself lives in this environment.
     boolean withManager =

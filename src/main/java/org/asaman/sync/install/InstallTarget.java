@@ -77,7 +77,8 @@ public record InstallTarget(
         });
     List<LinuxTargetPlatform> platforms = request.kind().platforms();
     throwUsageIf(
-        LinuxTargetPlatform.BUILD_HOST.isCurrent() && !platforms.contains(LinuxTargetPlatform.BUILD_HOST),
+        LinuxTargetPlatform.BUILD_HOST.isCurrent()
+            && !platforms.contains(LinuxTargetPlatform.BUILD_HOST),
         "this machine cannot install wheels for " + platforms.getFirst(),
         "add --no-install, or name both with --platform "
             + LinuxTargetPlatform.BUILD_HOST

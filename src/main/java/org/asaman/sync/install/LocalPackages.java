@@ -29,7 +29,10 @@ import org.asaman.sync.read.SyncRequest;
 ///   `--no-install-project` excludes it
 record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
   static LocalPackages of(
-      SyncRequest request, PackageInstallFilter part, List<RequirementLine> lines, boolean editable) {
+      SyncRequest request,
+      PackageInstallFilter part,
+      List<RequirementLine> lines,
+      boolean editable) {
     List<LocalProjectFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.WorkspaceProject project
@@ -96,7 +99,8 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
 
   boolean hasName(ProjectName name) {
     return folders.stream()
-        .anyMatch(folder -> FirstPartyProjectDetector.readName(folder.path()).equals(Optional.of(name)));
+        .anyMatch(
+            folder -> FirstPartyProjectDetector.readName(folder.path()).equals(Optional.of(name)));
   }
 
   /// Returns the paths to watch: a change to any of them requires a reinstall.
@@ -114,7 +118,8 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
         .origin(release)
         .map(LocalProjectFolder::path)
         .filter(paths()::contains)
-        .filter(path -> FirstPartyProjectDetector.readName(path).map(release.name()::equals).orElse(true))
+        .filter(path ->
+            FirstPartyProjectDetector.readName(path).map(release.name()::equals).orElse(true))
         .isPresent();
   }
 

@@ -26,7 +26,8 @@ final class PipEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public Optional<Path> executable(Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
+  public Optional<Path> executable(
+      Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
     return Optional.empty();
   }
 

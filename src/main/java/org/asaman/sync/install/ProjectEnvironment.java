@@ -35,8 +35,8 @@ public record ProjectEnvironment(
                 .environment()
                 .or(() ->
                     Optional.of(dotVenv)
-                        .filter(
-                            folder -> adapter.fallsBackToDotVenv() && FileAccessTracker.exists(folder)));
+                        .filter(folder ->
+                            adapter.fallsBackToDotVenv() && FileAccessTracker.exists(folder)));
     return new ProjectEnvironment(
         request,
         place.map(folder -> RealPath.of(folder).equals(RealPath.of(dotVenv)) ? dotVenv : folder),
@@ -84,7 +84,10 @@ public record ProjectEnvironment(
 
   /// Throws unless the environment's path is unused, or holds a partly created environment.
   void requireCreatable() {
-    if (place.filter(FileAccessTracker::exists).filter(folder -> !isPartlyCreated(folder)).isPresent()) {
+    if (place
+        .filter(FileAccessTracker::exists)
+        .filter(folder -> !isPartlyCreated(folder))
+        .isPresent()) {
       throw AsamanException.badFile(
           folder(),
           "is no virtual environment of CPython, and asaman installs nowhere else",

@@ -42,7 +42,8 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public Optional<Path> executable(Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
+  public Optional<Path> executable(
+      Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
     // Only preview features, or a file named `.venv`, move the environment from its usual location.
     return UvSettings.of(request.input(), host.environment()).hasPreview()
             || FileAccessTracker.isRegularFile(request.root().resolve(".venv"))

@@ -118,7 +118,8 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         : "make it with a newer Python, on a system with glibc 2.28 or later";
   }
 
-  private static String otherPlatformHint(BuildLock lock, PythonInterpreter python, PackageManager tool) {
+  private static String otherPlatformHint(
+      BuildLock lock, PythonInterpreter python, PackageManager tool) {
     return LinuxTargetPlatform.find(python.platform())
         .filter(_ -> lock.hermeticToolchain().isPresent())
         .map(platform ->
@@ -129,7 +130,10 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
 
   /// Returns the hint for a platform that the project has no wheels for.
   public static String elsewhere(PackageManager tool) {
-    return "use " + tool.lockAdapter().installCommand() + " here, and " + LinuxTargetPlatform.BUILD_IN_CI_HINT;
+    return "use "
+        + tool.lockAdapter().installCommand()
+        + " here, and "
+        + LinuxTargetPlatform.BUILD_IN_CI_HINT;
   }
 
   boolean has(ProjectName name) {

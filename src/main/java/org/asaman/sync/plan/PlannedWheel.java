@@ -8,10 +8,10 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
-import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedWheelValidator;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
@@ -154,7 +154,9 @@ public record PlannedWheel(
 
   private PinnedBuildInputsFile lockFile(boolean strict) {
     return new PinnedBuildInputsFile(
-        BuildLockFile.pathFor(target.input().path()), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK, strict);
+        BuildLockFile.pathFor(target.input().path()),
+        PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK,
+        strict);
   }
 
   /// Whether a build tool comes from a local folder or git. Such a tool can change without a new

@@ -19,8 +19,8 @@ import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -130,7 +130,10 @@ public record CommandLineOptions(
   private Set<OnlyBinaryEntry> onlyBinary() {
     ProjectConfig settings = request.layout().settings();
     Set<OnlyBinaryEntry> inTable =
-        settings.findSyncConfig(request.input()).map(SyncCommandConfig::onlyBinary).orElse(Set.of());
+        settings
+            .findSyncConfig(request.input())
+            .map(SyncCommandConfig::onlyBinary)
+            .orElse(Set.of());
     Set<ProjectName> known =
         planner.inputFiles().parse(request.input()).allEntries().stream()
             .flatMap(line -> line.project().stream())
@@ -138,7 +141,8 @@ public record CommandLineOptions(
     Set<OnlyBinaryEntry> names = new TreeSet<>(request.build().packages().onlyBinary());
     names.removeIf(name -> settings.onlyBinary().contains(name.name()) && !inTable.contains(name));
     Set<OnlyBinaryEntry> all = Set.copyOf(names);
-    names.removeIf(name -> name.scope().isPresent() && all.contains(OnlyBinaryEntry.of(name.name())));
+    names.removeIf(
+        name -> name.scope().isPresent() && all.contains(OnlyBinaryEntry.of(name.name())));
     for (OnlyBinaryEntry name : names) {
       if (!known.contains(name.name())) {
         warn(

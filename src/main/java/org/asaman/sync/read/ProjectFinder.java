@@ -29,7 +29,10 @@ public final class ProjectFinder {
     List<Path> folders = ProjectRootFinder.ancestorsInRepository(start);
     // As in uv, the search ends at the first project, unless that is a member of a workspace.
     Path nearest =
-        folders.stream().filter(ProjectRootFinder::hasSettings).findFirst().orElse(folders.getLast());
+        folders.stream()
+            .filter(ProjectRootFinder::hasSettings)
+            .findFirst()
+            .orElse(folders.getLast());
     for (Path folder : folders) {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()

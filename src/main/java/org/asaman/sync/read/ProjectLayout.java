@@ -31,7 +31,8 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// @param input the application's lock or requirements file
 /// @param settings the effective settings for that file
 /// @param rootSettings the settings file that has its `[tool.asaman.sync]` table, or would get it
-public record ProjectLayout(Path input, ProjectConfig settings, ProjectConfig rootSettings, ChoiceSource source) {
+public record ProjectLayout(
+    Path input, ProjectConfig settings, ProjectConfig rootSettings, ChoiceSource source) {
   private static final int MOST_BYTES = 1 << 20;
 
   /// Where the project stores its sync options: Python versions, groups and `only-binary`.
@@ -54,7 +55,8 @@ public record ProjectLayout(Path input, ProjectConfig settings, ProjectConfig ro
     boolean besideInput =
         (source == ChoiceSource.LOCK && root.syncConfigs().isEmpty())
             || InlineScriptMetadata.readForLock(input).isPresent();
-    ProjectConfig settings = besideInput ? UnixFileOwnership.readConfigBeside(input) : root.orNewFile();
+    ProjectConfig settings =
+        besideInput ? UnixFileOwnership.readConfigBeside(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
@@ -117,7 +119,8 @@ public record ProjectLayout(Path input, ProjectConfig settings, ProjectConfig ro
   /// Whether no sync has written files for the project yet. Its settings may have tables that were
   /// written by hand.
   boolean isNewProject() {
-    return Stream.concat(Stream.of(input), rootSettings.syncConfigs().stream().map(SyncCommandConfig::input))
+    return Stream.concat(
+            Stream.of(input), rootSettings.syncConfigs().stream().map(SyncCommandConfig::input))
         .allMatch(file ->
             sourceWithoutTable(file) == ChoiceSource.NONE
                 && !FileAccessTracker.exists(OutputFormat.REQUIREMENTS.beside(file)));

@@ -143,7 +143,8 @@ public final class ProjectReader {
       SyncRequest request, List<SyncTarget> targets, InputFileCache.LazyLock lock) {
     try {
       if (lock.content().get().isEmpty()) {
-        return List.of(new LockFreshness.Difference(LockFreshness.Reason.UNREADABLE, "it is missing"));
+        return List.of(
+            new LockFreshness.Difference(LockFreshness.Reason.UNREADABLE, "it is missing"));
       }
     } catch (AsamanException e) {
       if (request.locked() || (lock.tryRead().isEmpty() && !request.upgrade().upgradeAll())) {

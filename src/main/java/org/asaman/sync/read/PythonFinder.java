@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
@@ -22,8 +22,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Finds the Pythons of this machine that a project can use. It downloads none.
@@ -111,7 +111,11 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   }
 
   VersionSpecifierSet requiresPython() {
-    return planner.inputFiles().parse(request.input()).requiresPython().orElse(VersionSpecifierSet.ANY);
+    return planner
+        .inputFiles()
+        .parse(request.input())
+        .requiresPython()
+        .orElse(VersionSpecifierSet.ANY);
   }
 
   /// Returns the options for locking or building with these Pythons.
@@ -146,7 +150,8 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 .findInstalledPython(
                     PythonVersionName.of(version).minor(),
                     python ->
-                        (python.version() + ".").startsWith(PythonVersionName.of(version).version() + ".")
+                        (python.version() + ".")
+                                .startsWith(PythonVersionName.of(version).version() + ".")
                             && python.implementation().equals(pythons.getFirst().implementation())
                             && (python.isStable() || !request.kind().hermetic())
                             && Version.tryParse(python.version())

@@ -8,18 +8,18 @@ import java.util.stream.IntStream;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockFreshness;
 import org.asaman.engine.plan.OutputFolderInputFilter;
-import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Selects the requirements of each Python on each platform. The settings choose the version that
 /// markers are evaluated for, so an edit of asaman's lock cannot add or drop a package.
@@ -80,12 +80,14 @@ record RequirementSelector(
   }
 
   /// A version such as 3.12 stands for its newest patch release that the project allows.
-  private LockedInterpreter interpreter(SyncRequest request, String version, LinuxTargetPlatform platform) {
+  private LockedInterpreter interpreter(
+      SyncRequest request, String version, LinuxTargetPlatform platform) {
     LockedInterpreter system =
         request.kind().hermetic()
             ? LockedInterpreter.hermetic(new PythonBuildTarget(version, platform))
             : machine.get();
-    VersionSpecifierSet required = files.parse(request.input()).requiresPython().orElse(VersionSpecifierSet.ANY);
+    VersionSpecifierSet required =
+        files.parse(request.input()).requiresPython().orElse(VersionSpecifierSet.ANY);
     PythonVersionName name = PythonVersionName.of(version);
     String full =
         version.equals(name.minor())

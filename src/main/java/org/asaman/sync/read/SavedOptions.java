@@ -21,7 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 /// `asaman-generate`. No command-line option can override them.
 ///
 /// @param host this machine's Python, which is started only if a marker needs it
-public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<PythonInterpreter> host)
+public record SavedOptions(
+    SyncRequest request, InputFileCache files, Supplier<PythonInterpreter> host)
     implements ProjectOptions {
   /// Creates the options. `base` supplies the general ones, such as the output folder and the
   /// index.
@@ -51,7 +52,10 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<P
         files.lockOf(request.input()).content().get().orElseThrow(() -> unusableLock("is missing"));
     PackageSelection choice = request.build().packages();
     LockOptions kind =
-        choice.syncSettings().map(PackageSelection.SyncSettings::lockOptions).orElseGet(() -> LockOptions.of(lock));
+        choice
+            .syncSettings()
+            .map(PackageSelection.SyncSettings::lockOptions)
+            .orElseGet(() -> LockOptions.of(lock));
     ProjectLayout layout = request.layout();
     if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
         || kind.pythons().isEmpty()

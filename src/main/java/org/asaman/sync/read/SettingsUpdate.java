@@ -18,8 +18,8 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PackageSettingsFile;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
@@ -59,7 +59,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
             new TomlEdit(
                 settings.keyPath(
                     "sync",
-                    stored.map(SyncCommandConfig::name).orElseGet(() -> relative(file, request.input()))),
+                    stored
+                        .map(SyncCommandConfig::name)
+                        .orElseGet(() -> relative(file, request.input()))),
                 new LinkedHashMap<>()),
             new TomlEdit(settings.keyPath(), new LinkedHashMap<>()));
     update.comparePackages(request, stored);
@@ -75,7 +77,10 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   private void addTools(
-      String key, Set<ProjectName> stated, MultiTargetBuildLock lock, BuildToolWheel.Origin origin) {
+      String key,
+      Set<ProjectName> stated,
+      MultiTargetBuildLock lock,
+      BuildToolWheel.Origin origin) {
     Set<ProjectName> names = new HashSet<>(stated);
     lock.locks().forEach(target -> names.addAll(target.binaryTools(origin)));
     if (!names.equals(stated)) {
@@ -116,7 +121,10 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
       set(
           "build-rules",
           Long.parseLong(kind.rules().toString()),
-          stored.filter(SyncCommandConfig::hermetic).map(SyncCommandConfig::buildRulesRevision).orElse(0L));
+          stored
+              .filter(SyncCommandConfig::hermetic)
+              .map(SyncCommandConfig::buildRulesRevision)
+              .orElse(0L));
     }
     set(
         "build-deps",

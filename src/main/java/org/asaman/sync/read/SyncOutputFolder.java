@@ -47,7 +47,8 @@ public record SyncOutputFolder(
   /// or a plain file, so that a pull request cannot skip the check by replacing the folder.
   public static List<SyncOutputFolder> find(Path path) {
     Path folder = path.normalize();
-    boolean isLikelyOutput = folder.endsWith("wheels") || ExpectedBuildInputsFinder.hasBuildRecords(folder);
+    boolean isLikelyOutput =
+        folder.endsWith("wheels") || ExpectedBuildInputsFinder.hasBuildRecords(folder);
     try {
       // Trust the settings first, as edited generated files could otherwise select a weaker check.
       Optional<SyncOutputFolder> found = findByTable(folder, isLikelyOutput);
@@ -189,7 +190,8 @@ public record SyncOutputFolder(
     List<Path> found = new ArrayList<>();
     if (levels > 0) {
       subfolders(top)
-          .filter(child -> !isSamePath(child, wheels) && !GeneratedDirectoryDetector.isGenerated(child))
+          .filter(
+              child -> !isSamePath(child, wheels) && !GeneratedDirectoryDetector.isGenerated(child))
           .forEach(child -> {
             found.add(child);
             found.addAll(descendants(child, wheels, levels - 1));
@@ -285,8 +287,8 @@ public record SyncOutputFolder(
 
   private static List<Path> verifiedFiles(Path root) {
     return Stream.of(root, root.resolve("requirements"))
-        .flatMap(
-            parent -> ProjectDependencyFiles.glob(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
+        .flatMap(parent ->
+            ProjectDependencyFiles.glob(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
         .toList();
   }
 

@@ -13,8 +13,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 
 /// The package name and version that a requirement resolves to among the wheels of a folder.
@@ -97,7 +97,8 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           Optional.of(version)
               .filter(versions::contains)
               .or(() ->
-                  VersionSpecifierSet.pinnedTo(version).selectNewest(versions, PrereleaseMode.ALLOW)),
+                  VersionSpecifierSet.pinnedTo(version)
+                      .selectNewest(versions, PrereleaseMode.ALLOW)),
           name + "==" + version);
     }
     if (versions.size() > 1) {

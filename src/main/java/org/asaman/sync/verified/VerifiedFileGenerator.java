@@ -17,6 +17,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -25,7 +26,6 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.PipOption;
 
 /// Generates a verified file, which pins each requirement to the hashes of its built wheels.
 ///
@@ -71,7 +71,8 @@ public record VerifiedFileGenerator(
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
-    return new VerifiedFile(options, lines, GroupAndExtraSelection.BUILD_DEFAULTS, Optional.empty());
+    return new VerifiedFile(
+        options, lines, GroupAndExtraSelection.BUILD_DEFAULTS, Optional.empty());
   }
 
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore

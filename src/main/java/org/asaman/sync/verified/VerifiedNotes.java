@@ -120,7 +120,8 @@ public final class VerifiedNotes {
 
   /// Returns a test for whether one of these verified files names a wheel as built by asaman.
   public static Predicate<Path> noted(List<Path> files) {
-    String text = files.stream().map(ProjectDependencyFiles::readText).collect(Collectors.joining("\n"));
+    String text =
+        files.stream().map(ProjectDependencyFiles::readText).collect(Collectors.joining("\n"));
     Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))
@@ -131,7 +132,8 @@ public final class VerifiedNotes {
   public static GroupAndExtraSelection selection(Path file) {
     return ExceptionTranslator.parse(
         () ->
-            GroupAndExtraSelection.parse(valuesAfter(ProjectDependencyFiles.readPrefix(file, 1 << 16), OPTIONS)),
+            GroupAndExtraSelection.parse(
+                valuesAfter(ProjectDependencyFiles.readPrefix(file, 1 << 16), OPTIONS)),
         reason -> AsamanException.badFile(file, reason, "run asaman-generate"));
   }
 

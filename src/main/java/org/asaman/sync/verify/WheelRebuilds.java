@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CacheStore;
@@ -102,7 +102,8 @@ final class WheelRebuilds implements BuildPurpose {
   }
 
   @Override
-  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, PythonInterpreter python) {
+  public TargetBuildPlan.Destination destination(
+      SyncPlan plan, SyncTarget target, PythonInterpreter python) {
     return new TargetBuildPlan.ToVerifier(engine ->
         new BuildResultHandler<>() {
           @Override
@@ -142,7 +143,8 @@ final class WheelRebuilds implements BuildPurpose {
             built.digest(),
             engine.createRecord(built));
     Optional<WheelFile> file =
-        Optional.ofNullable(inFolder.get(key)).filter(wheel -> !GitLfsPointerDetector.isPointer(wheel.file()));
+        Optional.ofNullable(inFolder.get(key))
+            .filter(wheel -> !GitLfsPointerDetector.isPointer(wheel.file()));
     WheelWithBuildRecord tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
     Optional<Verdict> verdict = Optional.empty();
     if (file.isPresent() || isListed(rebuilt)) {

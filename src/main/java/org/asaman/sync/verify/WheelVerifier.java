@@ -145,7 +145,10 @@ final class WheelVerifier {
         if (isShared) {
           continue;
         }
-        rebuilds.fileInFolder(planned).map(WheelFile::file).ifPresent(GitLfsPointerDetector::rejectPointer);
+        rebuilds
+            .fileInFolder(planned)
+            .map(WheelFile::file)
+            .ifPresent(GitLfsPointerDetector::rejectPointer);
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
               new Coverage.LeftOut(

@@ -56,7 +56,8 @@ class HintsTest {
               "ApplicableRequirements|RequirementLine|InputFileCache|BuildPlanner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
           entry(
-              "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner", "build stress lock serve"),
+              "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner",
+              "build stress lock serve"),
           entry("SelectionOptions|UnselectedPackages", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),

@@ -43,11 +43,12 @@ final class RepositoryResultsTest {
             known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"),
             List.of(new Hash("sha256", SHA256)));
     return new UnprovenFiles(
-            new Policy(Result.MATCH, VerificationConfig.NONE.withFlagIf(VerificationFlag.REPOSITORY, required)),
+            new Policy(
+                Result.MATCH,
+                VerificationConfig.NONE.withFlagIf(VerificationFlag.REPOSITORY, required)),
             _ -> Optional.empty())
         .objections(
-            new IndexProjectPage(
-                ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
+            new IndexProjectPage(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
             Map.of(SHA256, known))
         .values();
   }

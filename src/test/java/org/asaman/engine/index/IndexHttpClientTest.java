@@ -20,11 +20,11 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.FakeIndex.Fault;
@@ -290,7 +290,8 @@ class IndexHttpClientTest {
             "foo-1.tar.gz",
             new byte[] {1},
             Map.of("url", otherServer.url("/f/foo-1.tar.gz").toString()));
-    PackageIndexClient index = createClient(server.url("/simple/"), Map.of("NETRC", netrc.toString()));
+    PackageIndexClient index =
+        createClient(server.url("/simple/"), Map.of("NETRC", netrc.toString()));
 
     for (String project : List.of("foo", "bar")) {
       DistributionFile file =

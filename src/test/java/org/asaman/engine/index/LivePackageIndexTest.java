@@ -29,7 +29,8 @@ class LivePackageIndexTest {
   void downloadsSdistFromConfiguredIndex() {
     Map<String, String> environment = System.getenv();
     PackageIndexClient index =
-        new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment);
+        new PackageIndexClient(
+            IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment);
     SdistFinder finder = new SdistFinder(index);
 
     SdistFinder.FetchedSdist six = fetchOrSkip(finder);

@@ -214,7 +214,8 @@ class PackageIndexClientTest {
 
   private List<DistributionFile> listFindLinksFiles(String location) {
     IndexOptions options = IndexOptionsFixture.onlyFindLinks(IndexOptions.parseLocation(location));
-    return new PackageIndexClient(options, () -> IndexConfiguration.of().withOptions(options), Map.of())
+    return new PackageIndexClient(
+            options, () -> IndexConfiguration.of().withOptions(options), Map.of())
         .findProject(FOO)
         .orElseThrow()
         .files();

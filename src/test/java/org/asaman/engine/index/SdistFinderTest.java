@@ -19,8 +19,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -281,7 +281,8 @@ class SdistFinderTest {
 
     assertThat(
             createFinder()
-                .selectBest(FOO, VersionSpecifierSet.ANY, PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
+                .selectBest(
+                    FOO, VersionSpecifierSet.ANY, PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
         .isNotNull();
   }
 

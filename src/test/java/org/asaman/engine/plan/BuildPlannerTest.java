@@ -40,7 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class BuildPlannerTest {
   private static final String TINY_REQUIREMENT =
       "tiny==1.0 --hash=sha256:e88c649ad85bbd553313d3abec939fba2aa542aa9d232cbb9b3755382b8fd582\n";
-  private static final PythonInterpreter PYTHON = PythonInterpreter.probe("python3", System.getenv());
+  private static final PythonInterpreter PYTHON =
+      PythonInterpreter.probe("python3", System.getenv());
   private static final ToolchainOptions HERMETIC =
       new ToolchainOptions(Optional.empty(), Optional.empty(), /* hermetic= */ true, List.of());
 
@@ -127,7 +128,9 @@ final class BuildPlannerTest {
                     writeRequirements(
                         "plain", TINY_REQUIREMENT + "old==1; python_version < '3'\n")))
             .getFirst();
-    assertThat(plan.packages()).extracting(PackageBuildPlan::pins).containsExactly(new BuildPinSource.None());
+    assertThat(plan.packages())
+        .extracting(PackageBuildPlan::pins)
+        .containsExactly(new BuildPinSource.None());
     assertThat(plan.system().toolchain()).isEmpty();
     assertThat(plan.system().rootfs()).isEmpty();
   }

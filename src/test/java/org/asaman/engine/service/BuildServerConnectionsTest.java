@@ -23,7 +23,8 @@ class BuildServerConnectionsTest {
 
   private final List<ProgressEvent> events = new ArrayList<>();
 
-  private static ProcessWideBuildContext buildContext(CacheStore store, Map<String, String> environment) {
+  private static ProcessWideBuildContext buildContext(
+      CacheStore store, Map<String, String> environment) {
     return new ProcessWideBuildContext("asaman", Path.of("uv"), store, environment);
   }
 

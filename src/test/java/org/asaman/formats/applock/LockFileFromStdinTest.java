@@ -21,7 +21,9 @@ class LockFileFromStdinTest {
         "lock-version = '1.0'\n[[packages]]\nname = 'six'\nversion = '1'"
       })
   void detectsLockFormatFromContent(String text) {
-    assertThat(LockedPackageSelector.distinctDependencies(DependencyFileReader.readAllEntries(pipe(text))))
+    assertThat(
+            LockedPackageSelector.distinctDependencies(
+                DependencyFileReader.readAllEntries(pipe(text))))
         .extracting(line -> line.target().name().orElseThrow().value())
         .containsExactly("six");
     assertThat(DependencyFileReader.isLock(pipe(text))).isTrue();

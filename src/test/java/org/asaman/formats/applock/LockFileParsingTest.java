@@ -111,11 +111,14 @@ final class LockFileParsingTest {
     Path lock = write(fileName, LOCKS_BY_FILE_NAME.get(fileName));
     List<RequirementLine> lines = read(lock, INSTALL_SELECTION);
     assertThat(problems).isEmpty();
-    assertThat(lines).map(UnselectedPackages::displayName).containsExactly("good 1", "odd", "repo 2");
+    assertThat(lines)
+        .map(UnselectedPackages::displayName)
+        .containsExactly("good 1", "odd", "repo 2");
     assertThat(lines).map(line -> line.origin().line()).containsExactly(4, 5, 6);
     assertThat(lines.get(1).target()).isInstanceOf(RequirementTarget.Invalid.class);
     assertThat(lines.get(2).target()).isInstanceOf(RequirementTarget.NonIndexDependency.class);
-    assertThat(LockedPackageSelector.distinctDependencies(DependencyFileReader.readAllEntries(lock)))
+    assertThat(
+            LockedPackageSelector.distinctDependencies(DependencyFileReader.readAllEntries(lock)))
         .map(UnselectedPackages::displayName)
         .containsExactly("good 1", "odd", "repo 2", "win 3");
   }
@@ -199,8 +202,11 @@ final class LockFileParsingTest {
     ">= 1 < 2 || 3,3,2",
     "~=1.2,1.9,2"
   })
-  void parsesPoetryVersionConstraints(String constraint, String allowedVersion, String rejectedVersion) {
-    assertThat(PoetryVersionConstraint.parse(constraint).allows(Version.parse(allowedVersion))).isTrue();
-    assertThat(PoetryVersionConstraint.parse(constraint).allows(Version.parse(rejectedVersion))).isFalse();
+  void parsesPoetryVersionConstraints(
+      String constraint, String allowedVersion, String rejectedVersion) {
+    assertThat(PoetryVersionConstraint.parse(constraint).allows(Version.parse(allowedVersion)))
+        .isTrue();
+    assertThat(PoetryVersionConstraint.parse(constraint).allows(Version.parse(rejectedVersion)))
+        .isFalse();
   }
 }

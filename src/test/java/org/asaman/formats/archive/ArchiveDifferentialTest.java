@@ -62,7 +62,8 @@ class ArchiveDifferentialTest {
     for (int seed = 0; seed < 1500; seed++) {
       String name = seed + suffix;
       Path file = folder.resolve(name);
-      Files.write(file, postProcessor.apply(RandomByteMutator.mutate(validArchive, new Random(seed))));
+      Files.write(
+          file, postProcessor.apply(RandomByteMutator.mutate(validArchive, new Random(seed))));
       try {
         ArchiveMemberHashCollector sink = new ArchiveMemberHashCollector();
         SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, sink);

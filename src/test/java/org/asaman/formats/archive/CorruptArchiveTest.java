@@ -114,7 +114,8 @@ class CorruptArchiveTest {
     assertThat(ArchiveMemberRecorder.read(file)).isNotEmpty();
     int rejectedCount = 0;
     for (long seed = 0; seed < rounds; seed++) {
-      Files.write(file, postProcessor.apply(RandomByteMutator.mutate(validArchive, new Random(seed))));
+      Files.write(
+          file, postProcessor.apply(RandomByteMutator.mutate(validArchive, new Random(seed))));
       rejectedCount += tryRead(file, seed) ? 0 : 1;
     }
     assertThat(rejectedCount).isBetween(rounds / 4, rounds);

@@ -50,7 +50,8 @@ record HostileArchiveCase(
   }
 
   HostileArchiveCase withLimits(ArchiveLimits newLimits) {
-    return new HostileArchiveCase(attack, fileName, bytes, newLimits, expectedMember, expectedMessage);
+    return new HostileArchiveCase(
+        attack, fileName, bytes, newLimits, expectedMember, expectedMessage);
   }
 
   @Override

@@ -68,7 +68,9 @@ final class HostileCompressionCases {
         gzipCase("gzip of damaged data", withByte(GZIP, 10, 0xff), DAMAGED_ERROR),
         gzipCase("gzip magic alone", Arrays.copyOf(GZIP, 2), DAMAGED_ERROR),
         gzipCase(
-            "gzip in gzip", HostileArchiveCase.gzip(concat(GZIP, new byte[600])), "wrong checksum"));
+            "gzip in gzip",
+            HostileArchiveCase.gzip(concat(GZIP, new byte[600])),
+            "wrong checksum"));
   }
 
   private static byte[] tarSplitAcrossGzipMembers() {

@@ -391,7 +391,8 @@ class SourceArchiveReaderTest {
   @Test
   void reportsDiskFullErrorDuringExtraction() throws IOException {
     Path file =
-        Files.write(folder.resolve("p-1.tar.gz"), HostileArchiveCase.gzip(tar().file("p-1/a").build()));
+        Files.write(
+            folder.resolve("p-1.tar.gz"), HostileArchiveCase.gzip(tar().file("p-1/a").build()));
     ArchiveMemberSink diskFullSink =
         new ArchiveMemberSink() {
           @Override

@@ -47,7 +47,8 @@ final class ConfigReaderTest {
   @Test
   void skipsOwnerCheckIfPyprojectHasNoAsamanSettings() throws IOException {
     OtherUser.owns(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
-    assertThat(readSettings()).isEqualTo(ProjectConfig.empty(folder.resolve("pyproject.toml").toString()));
+    assertThat(readSettings())
+        .isEqualTo(ProjectConfig.empty(folder.resolve("pyproject.toml").toString()));
   }
 
   @Test

@@ -26,6 +26,7 @@ class DependencyCooldownTest {
   @ParameterizedTest
   @ValueSource(strings = {"P1M", "2 months", "true", ""})
   void rejectsUnsupportedDurationFormats(String text) {
-    assertThatThrownBy(() -> DependencyCooldown.parse(text)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> DependencyCooldown.parse(text))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 }

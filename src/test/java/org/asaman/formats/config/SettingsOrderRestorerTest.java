@@ -46,6 +46,9 @@ final class SettingsOrderRestorerTest {
   private PackageBuildConfig parseSetting(String key, String values) {
     String sourceFields = ", path = 'a', hashes.sha256 = '" + "0".repeat(64) + "'}";
     String text = "packages.demo." + key + " = [" + values.replace("}", sourceFields) + "]";
-    return ConfigReader.parse(folder.resolve("asaman.toml"), text).packageEntries().getFirst().settings();
+    return ConfigReader.parse(folder.resolve("asaman.toml"), text)
+        .packageEntries()
+        .getFirst()
+        .settings();
   }
 }

@@ -15,8 +15,11 @@ final class PinnedBuildInputsFileTest {
     "all.toml, BUNDLE, run asaman lock --upgrade a and asaman bundle",
     "a.json, RECORD_OR_RECIPE, make this file again"
   })
-  void outdatedFileErrorSaysHowToRegenerateIt(Path path, PinnedBuildInputsFile.Kind kind, String expectedHint) {
-    assertThat(ProblemFormatter.oneLine(new Problem.StaleLock(new PinnedBuildInputsFile(path, kind), "why", "a")))
+  void outdatedFileErrorSaysHowToRegenerateIt(
+      Path path, PinnedBuildInputsFile.Kind kind, String expectedHint) {
+    assertThat(
+            ProblemFormatter.oneLine(
+                new Problem.StaleLock(new PinnedBuildInputsFile(path, kind), "why", "a")))
         .isEqualTo(path + ": is out of date: why; check what changed, then " + expectedHint);
   }
 }

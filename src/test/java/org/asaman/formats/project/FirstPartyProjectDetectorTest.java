@@ -49,7 +49,8 @@ final class FirstPartyProjectDetectorTest {
     write(".git/packed-refs", HEAD_COMMIT + " refs/heads/main\n");
     Path file = folder.resolve("r.txt");
     RequirementTarget target =
-        RequirementsReader.forInstallation(folder, new FirstPartyProjectDetector(folder, file)::identify)
+        RequirementsReader.forInstallation(
+                folder, new FirstPartyProjectDetector(folder, file)::identify)
             .parseLines(
                 file,
                 requirement.replace("HEAD", HEAD_COMMIT).replace("ROOT", folder.toUri().toString()))

@@ -73,7 +73,8 @@ class InlineScriptMetadataTest {
         Files.writeString(
             folder.resolve("tool.py"),
             template.formatted("# [tool.asaman.verify]\n# strict = true\n"));
-    assertThatThrownBy(() -> InlineScriptMetadata.read(script)).hasMessageContaining("block of metadata");
+    assertThatThrownBy(() -> InlineScriptMetadata.read(script))
+        .hasMessageContaining("block of metadata");
   }
 
   @ParameterizedTest

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Tests edge cases of requirements and markers. [PypaPackagingCompatibilityTest] checks compatibility
-/// with Python's `packaging`.
+/// Tests edge cases of requirements and markers. [PypaPackagingCompatibilityTest] checks
+/// compatibility with Python's `packaging`.
 class RequirementTest {
 
   @Test

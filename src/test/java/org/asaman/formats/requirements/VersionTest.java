@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 
-/// Tests edge cases of versions. [PypaPackagingCompatibilityTest] checks compatibility with Python's
-/// `packaging`.
+/// Tests edge cases of versions. [PypaPackagingCompatibilityTest] checks compatibility with
+/// Python's `packaging`.
 class VersionTest {
 
   @Test

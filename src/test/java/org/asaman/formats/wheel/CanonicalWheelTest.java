@@ -215,7 +215,9 @@ class CanonicalWheelTest {
       out.putNextEntry(new ZipEntry("demo/__init__.py"));
       out.write('x');
     }
-    assertThat(TestPythonScriptRunner.run(WheelTestResources.text("upload_rules.py"), new byte[0], wheel))
+    assertThat(
+            TestPythonScriptRunner.run(
+                WheelTestResources.text("upload_rules.py"), new byte[0], wheel))
         .contains("a data descriptor", "local and central headers differ", "there is no RECORD");
   }
 

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 final class NormalizedWheelFileListTest {
   @Test
   void gzippedFileIsNotMissingIfPresentUncompressed() {
-    NormalizedWheelFileList publishedWheel = NormalizedWheelFileList.of(List.of("demo/a.json.gz", "demo/b.json.gz"));
+    NormalizedWheelFileList publishedWheel =
+        NormalizedWheelFileList.of(List.of("demo/a.json.gz", "demo/b.json.gz"));
 
     assertThat(NormalizedWheelFileList.of(List.of("demo/a.json")).findMissingPaths(publishedWheel))
         .containsExactly("demo/b.json.gz");
@@ -16,9 +17,11 @@ final class NormalizedWheelFileListTest {
 
   @Test
   void recognizesAbi3ModuleWithPlatformSuffix() {
-    NormalizedWheelFileList builtWheel = NormalizedWheelFileList.of(List.of("stable.abi3-x86_64-linux-gnu.so"));
+    NormalizedWheelFileList builtWheel =
+        NormalizedWheelFileList.of(List.of("stable.abi3-x86_64-linux-gnu.so"));
 
-    assertThat(builtWheel.findMissingPaths(NormalizedWheelFileList.of(List.of("stable.abi3.so")))).isEmpty();
+    assertThat(builtWheel.findMissingPaths(NormalizedWheelFileList.of(List.of("stable.abi3.so"))))
+        .isEmpty();
     assertThat(NormalizedWheelFileList.needsPython315("stable.abi3-x86_64-linux-gnu.so")).isTrue();
     assertThat(NormalizedWheelFileList.needsPython315("stable.abi3.so")).isFalse();
   }
@@ -26,7 +29,8 @@ final class NormalizedWheelFileListTest {
   @Test
   void ignoresInitPyInCHeaderFolders() {
     NormalizedWheelFileList publishedWheel =
-        NormalizedWheelFileList.of(List.of("lxml/includes/libxml/__init__.py", "lxml/html/__init__.py"));
+        NormalizedWheelFileList.of(
+            List.of("lxml/includes/libxml/__init__.py", "lxml/html/__init__.py"));
 
     assertThat(NormalizedWheelFileList.of(List.of()).findMissingPaths(publishedWheel))
         .containsExactly("lxml/html/__init__.py");

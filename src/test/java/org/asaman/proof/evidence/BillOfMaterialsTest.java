@@ -30,7 +30,8 @@ final class BillOfMaterialsTest {
 
   @TempDir Path wheels;
 
-  private static ShippedWheel built(Part wheel, List<CondaPackage> toolchain, List<RegistryCrate> crates) {
+  private static ShippedWheel built(
+      Part wheel, List<CondaPackage> toolchain, List<RegistryCrate> crates) {
     return new ShippedWheel(
         wheel, Optional.empty(), List.of(), toolchain, crates, List.of(), List.of(), false);
   }

@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -253,10 +253,15 @@ final class WitnessesTest {
     PackageIndexClient index =
         new PackageIndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
     return new Witnesses(
-        new TrustedBuildersConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
+        new TrustedBuildersConfig(quorum, List.of(builders)),
+        Result.COMPILED,
+        index,
+        _ -> {},
+        events::add);
   }
 
-  private Votes ask(Kind kind, String sha256, int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
+  private Votes ask(
+      Kind kind, String sha256, int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
     return witnesses(quorum, builders).ask(question(kind, sha256));
   }
 }

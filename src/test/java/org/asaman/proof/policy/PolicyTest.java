@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.NotRun;
@@ -50,7 +50,8 @@ class PolicyTest {
     ", DIFFERS, true",
     ", UNKNOWN, true"
   })
-  void aResultWorseThanRequiredFails(VerificationResultLabel require, Result result, boolean fails) {
+  void aResultWorseThanRequiredFails(
+      VerificationResultLabel require, Result result, boolean fails) {
     assertThat(
             Policy.of(Optional.ofNullable(require), VerificationConfig.NONE)
                 .decide(wheel(result))

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
@@ -41,7 +41,12 @@ class StaleExceptionTest {
     "gone==1, DIFFERS, true, requirements.txt, other, ''"
   })
   void warnsOnlyOnEvidence(
-      String pin, VerificationResultLabel result, boolean rebuilt, String input, String leftOut, String why) {
+      String pin,
+      VerificationResultLabel result,
+      boolean rebuilt,
+      String input,
+      String leftOut,
+      String why) {
     Release release = Release.parse(pin);
     VerificationResult wheel = rebuilt ? TRACED.with(WheelOutcome.of(Result.MATCH, "")) : TRACED;
     Verification run =
@@ -78,7 +83,8 @@ class StaleExceptionTest {
                         List.of(Finding.of(Rule.ADDED_FILE, "made.py")), List.of(), false)));
     Verification run =
         new Verification(
-            List.of(Policy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)), Coverage.NONE);
+            List.of(Policy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)),
+            Coverage.NONE);
     Release release = Release.parse("a-b==2");
     assertThat(List.of(VerificationResultLabel.DIFFERS, VerificationResultLabel.UNEXPLAINED))
         .allSatisfy(result ->

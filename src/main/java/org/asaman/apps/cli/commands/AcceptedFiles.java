@@ -46,7 +46,8 @@ public final class AcceptedFiles {
                             .anyMatch(input ->
                                 Files.isSymbolicLink(of(input))
                                     || targets
-                                        .mayBeElsewhere(ProjectDependencyFiles.settingsLookupPath(input))
+                                        .mayBeElsewhere(
+                                            ProjectDependencyFiles.settingsLookupPath(input))
                                         .test(name))))
             .toList());
   }

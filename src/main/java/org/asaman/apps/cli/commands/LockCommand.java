@@ -124,7 +124,9 @@ public final class LockCommand extends ProgramCommand {
                 project
                     ? List.of()
                     : ProjectDependencyFiles.glob(
-                        UnixFileOwnership.readConfigBeside(requirement).forInput(requirement).output(),
+                        UnixFileOwnership.readConfigBeside(requirement)
+                            .forInput(requirement)
+                            .output(),
                         "*.whl"));
     List<String> dropped =
         BuildLockFile.readSelection(file).options().stream()
@@ -203,7 +205,9 @@ public final class LockCommand extends ProgramCommand {
                 all.bestMatch(
                     new PythonBuildTarget(
                         common.pythons.stream().findFirst().orElse(""),
-                        toolchain.platforms.stream().findFirst().orElse(LinuxTargetPlatform.BUILD_HOST))))
+                        toolchain.platforms.stream()
+                            .findFirst()
+                            .orElse(LinuxTargetPlatform.BUILD_HOST))))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));

@@ -102,7 +102,8 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(options.settings()))
+            UnixFileOwnership.readVerifyConfig(
+                    ProjectDependencyFiles.settingsLookupPath(options.settings()))
                 .verify()
                 .withFlagIf(VerificationFlag.REPOSITORY, options.repository)
                 .withFlagIf(VerificationFlag.STRICT, options.policy == ServePolicy.STRICT));

@@ -111,7 +111,8 @@ public final class SourceOptions {
     Stream<Path> inside =
         directories.stream()
             .flatMap(folder ->
-                FolderArgumentExpander.listMatching(folder, SDIST, "holds no source distribution").stream());
+                FolderArgumentExpander.listMatching(folder, SDIST, "holds no source distribution")
+                    .stream());
     return Stream.concat(sources.stream(), inside).toList();
   }
 

@@ -28,9 +28,9 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -318,7 +318,8 @@ public class VerifyCommand extends ProgramCommand {
       baseline.ifPresent(named::since);
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
-    ProjectConfig config = UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
+    ProjectConfig config =
+        UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
     throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
@@ -444,7 +445,8 @@ public class VerifyCommand extends ProgramCommand {
         Path.of(wheels),
         named.environments.getFirst().root(),
         VerifiedNotes.noted(
-            ProjectDependencyFiles.glob(Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
+            ProjectDependencyFiles.glob(
+                Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
   }
 
   /// What is done with the results while the engine is at hand.

@@ -188,7 +188,8 @@ public final class AcceptDialog {
   }
 
   private Optional<String> reason() {
-    return Optional.of(read("Reason (empty to go back): ")).filter(VerificationConfig::isValidReason);
+    return Optional.of(read("Reason (empty to go back): "))
+        .filter(VerificationConfig::isValidReason);
   }
 
   private String read(String question) {

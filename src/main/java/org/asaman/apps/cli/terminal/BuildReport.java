@@ -25,8 +25,8 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
   public int of(BuildResult result) {
     List<Problem> problems =
         result.outcomes().stream()
-            .flatMap(
-                o -> o instanceof PackageBuildOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
+            .flatMap(o ->
+                o instanceof PackageBuildOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
             .distinct()
             .toList();
     problems.forEach(problem -> console.problem(problem));
@@ -103,7 +103,11 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
                             case FAILS -> ", does not load";
                           })
                       .orElse(""));
-      case PackageBuildOutcome.Published(Release release, Path file, Digest digest, Duration time) ->
+      case PackageBuildOutcome.Published(
+              Release release,
+              Path file,
+              Digest digest,
+              Duration time) ->
           List.of(
               python,
               release.name().value(),

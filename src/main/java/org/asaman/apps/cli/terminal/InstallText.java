@@ -14,9 +14,9 @@ import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.applock.CommandSuggestionContext;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.CommandSuggestionContext;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
@@ -153,6 +153,7 @@ public record InstallText(
   }
 
   private CommandSuggestionContext shell() {
-    return new CommandSuggestionContext(project(), environment, () -> python().name().minor(), this::hasPip);
+    return new CommandSuggestionContext(
+        project(), environment, () -> python().name().minor(), this::hasPip);
   }
 }

@@ -57,7 +57,10 @@ public final class BuildActionFactory {
   private final TargetSystem system;
 
   public BuildActionFactory(
-      ProcessWideBuildContext context, TargetSystem system, BuildSettings settings, SandboxKind sandbox) {
+      ProcessWideBuildContext context,
+      TargetSystem system,
+      BuildSettings settings,
+      SandboxKind sandbox) {
     this.system = system;
     this.store = context.store();
     this.interpreter = system.python();
@@ -261,6 +264,7 @@ public final class BuildActionFactory {
 
   private void addScript(MerkleTreeBuilder inputRoot, String workingDirectory, String name) {
     inputRoot.addFile(
-        workingDirectory + "/" + name, store.putText(ClasspathResources.text("engine/frontend/" + name)));
+        workingDirectory + "/" + name,
+        store.putText(ClasspathResources.text("engine/frontend/" + name)));
   }
 }

@@ -13,8 +13,8 @@ import org.asaman.engine.execution.remote.ActionResultCache;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -22,13 +22,14 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 
 /// Runs build commands, described as Remote Execution API (REAPI) actions, in a local sandbox or on
 /// a remote cluster. Results are not cached automatically: callers read and write [#cache].
 public final class BuildActionRunner {
-  private final ComputeOnceMap<PackagePins, LocalActionExecutor> localExecutors = new ComputeOnceMap<>();
+  private final ComputeOnceMap<PackagePins, LocalActionExecutor> localExecutors =
+      new ComputeOnceMap<>();
   private final TargetSystem system;
   private final Optional<RemoteBuildClient> executionCluster;
   private final SourceFetcher sourceFetcher;
@@ -48,7 +49,8 @@ public final class BuildActionRunner {
     this.sourceFetcher = sourceFetcher;
     this.environmentFactory = environmentFactory;
     this.listener = listener;
-    this.cache = new ActionResultCache(sourceFetcher.store(), cluster.map(RemoteBuildClient::actionCache));
+    this.cache =
+        new ActionResultCache(sourceFetcher.store(), cluster.map(RemoteBuildClient::actionCache));
     this.systemToolchain = new Lazy<>(() -> system.unpinnedTools(executionCluster));
   }
 
@@ -68,7 +70,10 @@ public final class BuildActionRunner {
   /// Runs a sandboxed command for a package. The progress display shows the label `phase`, such as
   /// `repair`.
   public BuildActionResult execute(
-      SourcePackage source, String phase, BuildAction action, Optional<PreparedEnvironment> environment)
+      SourcePackage source,
+      String phase,
+      BuildAction action,
+      Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(source.subject(), phase));
     return executeWithObserver(
@@ -110,7 +115,9 @@ public final class BuildActionRunner {
       @Override
       public void onPhase(String executorPhase) {
         String label =
-            phase.equals(BuildActionExecutor.BUILD_PHASE) ? executorPhase : phase + ": " + executorPhase;
+            phase.equals(BuildActionExecutor.BUILD_PHASE)
+                ? executorPhase
+                : phase + ": " + executorPhase;
         listener.onEvent(
             new ProgressEvent.Phase(
                 subject, executorPhase.equals(BuildActionExecutor.BUILD_PHASE) ? phase : label));
@@ -137,7 +144,9 @@ public final class BuildActionRunner {
   /// Tells `executor` how to obtain the large input directories: the source, the compilers and the
   /// build environment. The executor can then prepare them in the form that it needs.
   public void registerInputs(
-      BuildActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
+      BuildActionExecutor executor,
+      SourcePackage source,
+      Optional<PreparedEnvironment> environment) {
     executor.registerInput(sourceFetcher.inputDirectory(source));
     system.compilers().map(Supplier::get).ifPresent(executor::registerInput);
     environment.ifPresent(preparedEnvironment ->

@@ -70,7 +70,8 @@ public sealed interface BuildBackendResponse {
       case 0 -> readOutputs(result, store);
       case BuildActionExecutor.TIMED_OUT ->
           new Failed("the build timed out; allow more time with --timeout SECONDS");
-      case BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED -> new Failed("the build wrote more than it may");
+      case BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED ->
+          new Failed("the build wrote more than it may");
       case BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED ->
           new Failed("the build used more memory or processes than it may");
       default ->

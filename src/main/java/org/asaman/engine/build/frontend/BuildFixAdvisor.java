@@ -120,7 +120,9 @@ record BuildFixAdvisor(
         .libraries()
         .filter(libraries ->
             libraries.isEmpty()
-                || libraries.stream().map(PackageBuildConfig::libraryName).anyMatch(library::equals))
+                || libraries.stream()
+                    .map(PackageBuildConfig::libraryName)
+                    .anyMatch(library::equals))
         .isPresent();
   }
 
@@ -282,7 +284,8 @@ record BuildFixAdvisor(
                 Map.of(
                     SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
                     List.of(
-                        tool.value() + applicationPackages.getOrDefault(tool, VersionSpecifierSet.ANY))),
+                        tool.value()
+                            + applicationPackages.getOrDefault(tool, VersionSpecifierSet.ANY))),
                 Map.of()));
   }
 

@@ -168,7 +168,8 @@ public record BuildFrontend(
             throw logs.buildError(source, attempt.result(), message);
           }
           return parseRequirements(
-              source, BuildBackendResponse.readRequirements(attempt.result(), store).orElse(List.of()));
+              source,
+              BuildBackendResponse.readRequirements(attempt.result(), store).orElse(List.of()));
         });
   }
 

@@ -70,8 +70,10 @@ public record BuildLogs(
   }
 
   /// Returns the error for a failed build, including the log lines that show the cause.
-  public AsamanException buildError(SourcePackage source, BuildActionResult result, String message) {
-    if (OperatingSystem.isWindows() && result.exitCode() == BuildBackendResponse.NATIVE_CODE_EXIT_CODE) {
+  public AsamanException buildError(
+      SourcePackage source, BuildActionResult result, String message) {
+    if (OperatingSystem.isWindows()
+        && result.exitCode() == BuildBackendResponse.NATIVE_CODE_EXIT_CODE) {
       return nativeCodeError(source);
     }
     BuildFailureExplanation explanation = explain(source, result);

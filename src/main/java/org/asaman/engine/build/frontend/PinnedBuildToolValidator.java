@@ -53,7 +53,8 @@ public final class PinnedBuildToolValidator {
       BuildVariant variant,
       RequirementQuery backend)
       throws InterruptedException {
-    BuildToolDependencyGraph graph = new BuildToolDependencyGraph(pinnedTools, this::readDependencies, markers);
+    BuildToolDependencyGraph graph =
+        new BuildToolDependencyGraph(pinnedTools, this::readDependencies, markers);
     graph.addRequired(BuildFrontend.parseRequirements(source, source.buildRequirements()));
     boolean _ = graph.addOptional(allowedRequirements);
     if ((source.usesBackendRequirements() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
@@ -135,7 +136,8 @@ public final class PinnedBuildToolValidator {
         PackageBuildConfig.mergeMaps(
             markers,
             Map.of("python_full_version", pythonVersion, "implementation_version", pythonVersion));
-    List<InstallerBuildSettings.Constraint> activeConstraints = source.installer().constraints(markers);
+    List<InstallerBuildSettings.Constraint> activeConstraints =
+        source.installer().constraints(markers);
     Stream<Requirement> droppedConstraints =
         source.installer().constraints(otherMarkers).stream()
             .filter(constraint -> !activeConstraints.contains(constraint))
@@ -158,6 +160,7 @@ public final class PinnedBuildToolValidator {
 
   private List<Requirement> readDependencies(BuildToolWheel tool) {
     return dependencyCache.get(
-        tool.digest(), () -> BuildToolDependencyGraph.readDependencies(store.verifiedPath(tool.digest())));
+        tool.digest(),
+        () -> BuildToolDependencyGraph.readDependencies(store.verifiedPath(tool.digest())));
   }
 }

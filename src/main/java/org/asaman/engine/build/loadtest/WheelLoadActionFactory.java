@@ -112,7 +112,8 @@ public record WheelLoadActionFactory(
         store.put(JsonMapper.shared().writeValueAsBytes(request)));
     for (String script : List.of("load.py", "imports.py")) {
       inputRoot.addFile(
-          workingDirectory + "/" + script, store.putText(ClasspathResources.text("engine/load/" + script)));
+          workingDirectory + "/" + script,
+          store.putText(ClasspathResources.text("engine/load/" + script)));
     }
     inputRoot.addFile(workingDirectory + "/own.whl", wheel.digest());
     dependencies

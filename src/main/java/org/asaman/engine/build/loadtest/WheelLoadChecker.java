@@ -21,13 +21,13 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlLiterals;
@@ -168,7 +168,8 @@ public record WheelLoadChecker(
                     .hasMachineCode())) {
       return;
     }
-    AvailableDependencyWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
+    AvailableDependencyWheels.Dependencies dependencies =
+        wheels.resolveDependencies(release, wheel);
     if (wheel.size() + dependencies.available().values().stream().mapToLong(Digest::size).sum()
         > MAX_TOTAL_WHEEL_BYTES) {
       Verdict _ =
@@ -207,13 +208,14 @@ public record WheelLoadChecker(
 
   /// Tries to import a wheel that was built with another Python version, such as an abi3 wheel.
   /// Returns an error if it crashes or has an undefined symbol on this Python.
-  public Optional<Problem> testOnOtherPython(Release release, Digest wheel, AvailableDependencyWheels wheels)
-      throws InterruptedException {
+  public Optional<Problem> testOnOtherPython(
+      Release release, Digest wheel, AvailableDependencyWheels wheels) throws InterruptedException {
     Optional<List<String>> imports = configuredImports(release);
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    AvailableDependencyWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
+    AvailableDependencyWheels.Dependencies dependencies =
+        wheels.resolveDependencies(release, wheel);
     Response response =
         execute(
             release,
@@ -297,7 +299,8 @@ public record WheelLoadChecker(
       return Response.skipped("this machine has no sandbox", "");
     }
     JsonNode json =
-        BuildBackendResponse.readJson(result, WheelLoadActionFactory.RESPONSE_FILE, store).orElse(null);
+        BuildBackendResponse.readJson(result, WheelLoadActionFactory.RESPONSE_FILE, store)
+            .orElse(null);
     if (json == null) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
       String logPath = logs.save(release, result).toString();
@@ -407,7 +410,8 @@ public record WheelLoadChecker(
         .findFirst();
   }
 
-  private Optional<BuildFailureHint> suggestSettings(WheelLoadFailure defect, SourcePackage source) {
+  private Optional<BuildFailureHint> suggestSettings(
+      WheelLoadFailure defect, SourcePackage source) {
     return Optional.of(defect)
         .filter(failure ->
             failure.kind() == WheelLoadFailure.Kind.SYMBOL

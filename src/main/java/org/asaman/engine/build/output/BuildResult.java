@@ -15,7 +15,8 @@ public record BuildResult(
 
   /// Each package's wheel or error for one Python interpreter, in the order in which the packages
   /// were requested.
-  public record InterpreterResult(PythonInterpreter interpreter, List<PackageBuildOutcome> outcomes) {
+  public record InterpreterResult(
+      PythonInterpreter interpreter, List<PackageBuildOutcome> outcomes) {
     public InterpreterResult {
       outcomes = List.copyOf(outcomes);
     }

@@ -14,8 +14,8 @@ import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -26,11 +26,11 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
+import org.asaman.formats.wheel.PublishedWheelFileList;
 
 /// Detects files that are missing from a built wheel, by comparing its file list with that of the
 /// wheel on the package index. Many builds silently omit modules that they cannot compile.
@@ -52,7 +52,10 @@ public final class IncompleteWheelCheck {
   private final ProgressListener listener;
 
   public IncompleteWheelCheck(
-      CacheStore store, PackageIndexClient sdistIndex, TargetSystem system, ProgressListener listener) {
+      CacheStore store,
+      PackageIndexClient sdistIndex,
+      TargetSystem system,
+      ProgressListener listener) {
     this.store = store;
     this.sdistIndex = sdistIndex;
     this.system = system;
@@ -218,7 +221,8 @@ public final class IncompleteWheelCheck {
   /// A `--find-links` folder may hold wheels that the user built, which are no reference for
   /// comparison. Such folders are therefore searched only if no package index is used.
   private Optional<DistributionFile> findPublishedWheel(SourcePackage source) {
-    PackageIndexClient index = sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();
+    PackageIndexClient index =
+        sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();
     List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
     List<DistributionFile> files =
         index.listFiles(source.name()).stream()

@@ -122,7 +122,8 @@ public final class LastRunCache implements ProgressListener {
     for (Path file : FileAccessTracker.trackedFiles()) {
       if (!isWatched.test(file)) {
         fileStates.put(
-            file, HostFileCache.fingerprintTree(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
+            file,
+            HostFileCache.fingerprintTree(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
       }
     }
     FileAccessTracker.forEachQuery((query, firstResult) -> {

@@ -39,7 +39,8 @@ public final class ReusableWheelTracker {
   ///
   /// @param supportedTags the current Python's wheel tags; evaluated only if there is a wheel to
   ///   check
-  Optional<PackageBuildOutcome.Wheel> find(SourcePackage source, Supplier<Set<WheelTag>> supportedTags) {
+  Optional<PackageBuildOutcome.Wheel> find(
+      SourcePackage source, Supplier<Set<WheelTag>> supportedTags) {
     return wheels.getOrDefault(SourceKey.of(source), List.of()).stream()
         .filter(wheel ->
             WheelName.of(wheel.file()).tags().stream().anyMatch(supportedTags.get()::contains))

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.asaman.engine.build.loadtest.AvailableDependencyWheels;
-import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
-import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.WheelBuilder;
@@ -105,7 +105,8 @@ public record WheelOutputHandler(
     return failures;
   }
 
-  private PackageBuildOutcome loadTestPublished(PackageBuildOutcome outcome) throws InterruptedException {
+  private PackageBuildOutcome loadTestPublished(PackageBuildOutcome outcome)
+      throws InterruptedException {
     if (outcome instanceof PackageBuildOutcome.Published wheel) {
       try {
         loadTester.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
@@ -139,7 +140,8 @@ public record WheelOutputHandler(
   }
 
   public static PackageBuildOutcome downloadFailure(WheelDownloadPlan plan, Problem problem) {
-    return new PackageBuildOutcome.Failed(plan.subject(), plan.line().project(), problem, Duration.ZERO);
+    return new PackageBuildOutcome.Failed(
+        plan.subject(), plan.line().project(), problem, Duration.ZERO);
   }
 
   @Override
@@ -249,7 +251,8 @@ public record WheelOutputHandler(
   }
 
   private void writeSdist(SourcePackage.SdistFile sdist) {
-    if (layout == OutputFolderLayout.RELEASE && output.wouldReplace(sdist.fileName(), sdist.digest())) {
+    if (layout == OutputFolderLayout.RELEASE
+        && output.wouldReplace(sdist.fileName(), sdist.digest())) {
       listener.note(
           sdist.fileName()
               + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python");

@@ -21,7 +21,10 @@ import org.asaman.formats.wheel.WheelName;
 /// Reports warnings about a built wheel, such as unpinned build tools, network access during the
 /// build, or bundled GPL code.
 public record WheelWarningReporter(
-    PackageIndexClient index, HermeticBuildRules rules, boolean hasBuildLock, ProgressListener listener) {
+    PackageIndexClient index,
+    HermeticBuildRules rules,
+    boolean hasBuildLock,
+    ProgressListener listener) {
   private static final int MAX_LISTED_FILES = 8;
 
   void report(BuiltWheel wheel) {

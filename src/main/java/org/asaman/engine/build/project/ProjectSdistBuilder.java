@@ -12,9 +12,9 @@ import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -92,7 +92,8 @@ public record ProjectSdistBuilder(
 
   /// Builds the project's sdist with the build tools in its lock file. Without a lock file, uses
   /// the newest tools published before `cutoff`.
-  public ProjectSdist build(LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
+  public ProjectSdist build(
+      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
     BuildPinSource.Project pins = new BuildPinSource.Project(plan, cutoff, source.pins());

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingDefinition;
 import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 

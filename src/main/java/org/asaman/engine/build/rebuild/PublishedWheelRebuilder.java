@@ -22,8 +22,8 @@ import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -151,7 +151,8 @@ public record PublishedWheelRebuilder(
       Path projectFolder, Release release, PackageBuildConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
     return sourceFetcher.readArchive(
-        new GitCommitArchiver(plan.request().settings().epoch(), GeneratedDirectoryDetector::isGenerated)
+        new GitCommitArchiver(
+                plan.request().settings().epoch(), GeneratedDirectoryDetector::isGenerated)
             .pack(projectFolder, workDirectory, archiveName),
         release,
         config);
@@ -159,7 +160,8 @@ public record PublishedWheelRebuilder(
 
   /// Packs a git commit into an archive that can be built in place of the sdist of `release`. The
   /// archive includes a `.git` folder, and is cached by commit ID and tag.
-  public SourcePackage readCommit(GitCommitTree commit, Release release, PackageBuildConfig config) {
+  public SourcePackage readCommit(
+      GitCommitTree commit, Release release, PackageBuildConfig config) {
     String archiveName = "commit.tar.gz";
     List<String> tags = List.of(commit.tag().orElse("v" + release.version()));
     Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);
@@ -264,7 +266,8 @@ public record PublishedWheelRebuilder(
                 MesonWrapFetcher.AllowedHosts.PUBLIC)
             .fetchPinned(
                 new PinnedBuildInputsFile(
-                    Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
+                    Path.of(BuildLockFile.PROJECT_LOCK_NAME),
+                    PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
                 new NativeDependencyScanner(source, store())
                     .readProjectLock()
                     .map(lock ->
@@ -337,7 +340,8 @@ public record PublishedWheelRebuilder(
     Digest digest =
         new CachingWheelCanonicalizer(store(), epoch)
             .canonicalize(
-                source, new BuildBackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
+                source,
+                new BuildBackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
             .digest();
     return new RebuiltWheel(
         rebuiltWheel.fileName(),

@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltDistribution;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -159,7 +159,8 @@ public record StressTestRebuilder(
 
   /// Returns a timeout based on the original build's duration. Some programs hang under a fake
   /// clock, and waiting for the full build timeout would waste time.
-  private static Duration fakeClockTimeout(BuiltWheel wheel, BuildVariant variant, BuildAction action) {
+  private static Duration fakeClockTimeout(
+      BuiltWheel wheel, BuildVariant variant, BuildAction action) {
     long originalSeconds = wheel.attempt().result().seconds();
     int slowdownFactor =
         variant.executionProperties().processors() == 1
@@ -191,7 +192,8 @@ public record StressTestRebuilder(
 
     SystemToolchain remoteToolchain =
         cluster.toolchain(system.workerRequirements(wheel.source().pins()));
-    BuildActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
+    BuildActionExecutor executor =
+        cluster.executor(system.workerRequirements(wheel.source().pins()));
     runner.registerInputs(executor, wheel.source(), wheel.attempt().environment());
     BuildActionResult result =
         executor.execute(
@@ -201,7 +203,8 @@ public record StressTestRebuilder(
   }
 
   private RebuildResult toRebuildResult(
-      BuiltWheel original, BuildActionResult result, BuildVariant variant) throws InterruptedException {
+      BuiltWheel original, BuildActionResult result, BuildVariant variant)
+      throws InterruptedException {
     if (original.source().isFolder() && result.exitCode() == 0) {
       try {
         BuiltDistribution sdist =

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
@@ -107,7 +107,8 @@ public record AuditwheelRunner(
                 : List.of("repair.py");
     scripts.forEach(name ->
         inputRoot.addFile(
-            workingDirectory + "/" + name, store.putText(ClasspathResources.text("engine/repair/" + name))));
+            workingDirectory + "/" + name,
+            store.putText(ClasspathResources.text("engine/repair/" + name))));
     inputRoot.addFile(
         workingDirectory + "/request.json", store.putText(JSON.writeValueAsString(request)));
     inputRoot.addDirectory(workingDirectory + "/env", environment.directoryDigest());

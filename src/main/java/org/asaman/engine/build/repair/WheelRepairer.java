@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildActionFactory;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
@@ -210,7 +210,8 @@ public record WheelRepairer(
 
   /// Returns true if a cached list of the system libraries that a wheel needs is still valid. Each
   /// library must still exist with the same hash. A cached failure is never reused.
-  private boolean isInspectionUpToDate(BuildActionResult cachedResult, SystemLibraryInspector systemLibraries) {
+  private boolean isInspectionUpToDate(
+      BuildActionResult cachedResult, SystemLibraryInspector systemLibraries) {
     return BuildBackendResponse.readJson(cachedResult, "found.json", runner.store())
         .filter(json -> !json.has("refused"))
         .filter(json ->
@@ -220,7 +221,8 @@ public record WheelRepairer(
         .isPresent();
   }
 
-  private static boolean isLibraryUnchanged(JsonNode library, SystemLibraryInspector systemLibraries) {
+  private static boolean isLibraryUnchanged(
+      JsonNode library, SystemLibraryInspector systemLibraries) {
     String sha256 = library.path("sha256").asString("");
     return library
         .path("found")

@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildLogs;
-import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
@@ -185,7 +185,8 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
   private void requirePrerequisitesBuilt(int task, SourcePackage source) {
     List<String> failedPackages = new ArrayList<>();
     for (int prerequisite : taskGraph.prerequisites().get(task)) {
-      if (resultOf(prerequisite) instanceof TaskResult.Failed<T>(PackageBuildOutcome.Failed failure)) {
+      if (resultOf(prerequisite)
+          instanceof TaskResult.Failed<T>(PackageBuildOutcome.Failed failure)) {
         failedPackages.add(failure.subject());
       }
     }

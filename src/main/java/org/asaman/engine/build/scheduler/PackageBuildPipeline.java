@@ -26,8 +26,8 @@ import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 
 /// Runs three steps for each package: download its sdist, choose its compilers and libraries, and
 /// build or lock it. Packages advance independently, and a failure stops only the affected package.
@@ -222,7 +222,8 @@ public final class PackageBuildPipeline {
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
       steps.onFailure(
           task,
-          new PackageBuildOutcome.Failed(subject, sdistRequest.project(), reportedProblem, elapsed));
+          new PackageBuildOutcome.Failed(
+              subject, sdistRequest.project(), reportedProblem, elapsed));
     }
   }
 

@@ -24,14 +24,14 @@ import org.asaman.engine.buildenv.resolver.UvError;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.LockedDistributionVerifier;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
-import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -41,8 +41,8 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.DependencyCooldown;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
@@ -53,8 +53,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 
 /// Builds a package's build requirements ("tools") from source when no wheel from the index can be
@@ -124,7 +124,9 @@ public final class BuildDependencyBuilder {
   ///
   /// @param cutoffs the `exclude-newer` dates to try, in order, until resolution succeeds
   public record ResolveOptions(
-      ExcludeNewerDateCandidates cutoffs, InstallerConfig installer, OnMissingWheel onMissingWheel) {
+      ExcludeNewerDateCandidates cutoffs,
+      InstallerConfig installer,
+      OnMissingWheel onMissingWheel) {
     boolean buildsTools() {
       return onMissingWheel == OnMissingWheel.BUILD;
     }
@@ -299,7 +301,8 @@ public final class BuildDependencyBuilder {
           lockedTool.pinFile(),
           "it does not pin the build of the tool " + pin.release().displayName());
     }
-    return build(requester, name, new PackageBuildPlan(request, lockedTool.entry(), installer)).toPin();
+    return build(requester, name, new PackageBuildPlan(request, lockedTool.entry(), installer))
+        .toPin();
   }
 
   /// Returns true if the sdist at a requirement's URL or path is also published on the package
@@ -316,7 +319,8 @@ public final class BuildDependencyBuilder {
             .findFirst();
     datedSdist.ifPresent(file -> {
       SourcePackage source =
-          sourceFetcher.fetch(new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, datedSdist));
+          sourceFetcher.fetch(
+              new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, datedSdist));
       sdistIndexCheck.requireListed(source.toPin(lockedTool.pinFile(), file));
     });
     return datedSdist.isPresent();
@@ -376,7 +380,8 @@ public final class BuildDependencyBuilder {
       ProjectName name,
       InstallerConfig installer,
       Optional<LockedTool> lockedTool) {
-    InstallerConfig.NonIndexSource location = Objects.requireNonNull(installer.nonIndexSources().get(name));
+    InstallerConfig.NonIndexSource location =
+        Objects.requireNonNull(installer.nonIndexSources().get(name));
     if (location.folder().isPresent()) {
       Path folder = location.folder().get();
       listener.onEvent(new ProgressEvent.UncacheableRun());
@@ -504,7 +509,8 @@ public final class BuildDependencyBuilder {
       buildStack.addLast(name.value());
       try {
         result =
-            ValueOrProblem.capture(name.value(), _ -> {}, () -> rememberBuiltTool(buildStep.run(), name));
+            ValueOrProblem.capture(
+                name.value(), _ -> {}, () -> rememberBuiltTool(buildStep.run(), name));
         resultsBySource.put(sourceKey, result);
       } catch (InterruptedException _) {
         throw ParallelTasks.cancelled("interrupted while building " + name);

@@ -43,7 +43,8 @@ public record BuildRecordFactory(
     SourcePackage source = wheel.source();
     SortedMap<String, String> environment = variables.forBuild(source, BuildVariant.NONE);
     String path = String.valueOf(environment.remove(PATH));
-    LockedCrates crates = RustCrateProvider.toLockedCrates(wheel.attempt().crates(), context.store());
+    LockedCrates crates =
+        RustCrateProvider.toLockedCrates(wheel.attempt().crates(), context.store());
     return new BuildRecord(
         new BuildRecord.WheelFile(
             wheel.fileName(),

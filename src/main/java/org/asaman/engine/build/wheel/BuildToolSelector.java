@@ -11,16 +11,16 @@ import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerDateCandidates;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -33,7 +33,8 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 public final class BuildToolSelector {
   private final ComputeOnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploadTimes =
       new ComputeOnceMap<>();
-  private final ComputeOnceMap<Path, BuildToolDownloader> downloadersByLock = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, BuildToolDownloader> downloadersByLock =
+      new ComputeOnceMap<>();
   private final TargetSystem system;
   private final BuildSettings settings;
   private final SourceFetcher sourceFetcher;
@@ -182,7 +183,10 @@ public final class BuildToolSelector {
   public BuildRequirementProvider.Locked fromTrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     return fromRecipe(
-        new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE), pins, allowedRequirements, downloader);
+        new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
+        pins,
+        allowedRequirements,
+        downloader);
   }
 
   /// Returns a provider that installs exactly the build tools in `pins`. The pins come from a third
@@ -191,9 +195,13 @@ public final class BuildToolSelector {
   /// @param recipe the file that the pins were read from
   public BuildRequirementProvider.Locked fromUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
-    PinnedBuildInputsFile pinFile = new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
+    PinnedBuildInputsFile pinFile =
+        new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
     return fromRecipe(
-        pinFile, pins, allowedRequirements, downloader.withIndexCheck(distributionVerifier, pinFile));
+        pinFile,
+        pins,
+        allowedRequirements,
+        downloader.withIndexCheck(distributionVerifier, pinFile));
   }
 
   private static BuildRequirementProvider.Locked fromRecipe(
@@ -228,7 +236,8 @@ public final class BuildToolSelector {
               .lock()
               .map(lock -> wheelProviderFor(pins.plan().pinFile(), lock))
               .orElse(downloader);
-      case BuildPinSource.Recorded pins -> downloader.withIndexCheck(distributionVerifier, pins.file());
+      case BuildPinSource.Recorded pins ->
+          downloader.withIndexCheck(distributionVerifier, pins.file());
       case BuildPinSource.None _ -> downloader;
     };
   }
@@ -244,7 +253,9 @@ public final class BuildToolSelector {
     return new ExcludeNewerDateCandidates() {
       @Override
       public ExcludeNewerCutoff first() {
-        return settings.cutoff().orElseGet(() -> defaultCutoffs(source, Optional.empty()).getFirst());
+        return settings
+            .cutoff()
+            .orElseGet(() -> defaultCutoffs(source, Optional.empty()).getFirst());
       }
 
       @Override

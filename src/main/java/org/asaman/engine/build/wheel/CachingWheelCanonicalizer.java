@@ -17,11 +17,11 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.CanonicalWheel;
-import org.asaman.formats.wheel.WheelRepackChange;
 import org.asaman.formats.wheel.ValidatedWheel;
+import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelRepackChange;
 
 /// Validates the wheels that backends build and rewrites them in canonical, reproducible form.
 /// Results are cached, so each wheel is processed only once.
@@ -97,7 +97,8 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
         Long.toString(epoch));
   }
 
-  private CanonicalForm validateAndRewrite(SourcePackage source, BuildBackendResponse.Built rawWheel) {
+  private CanonicalForm validateAndRewrite(
+      SourcePackage source, BuildBackendResponse.Built rawWheel) {
     Path folder = store.createTempFolder("wheel");
     Path rawFile = folder.resolve(rawWheel.fileName());
     try {

@@ -11,8 +11,8 @@ import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressListener;
@@ -20,9 +20,9 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.DependencyCooldown;
 import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -103,7 +103,8 @@ public record ExcludeNewerCheck(
   ///
   /// Conda packages that all builds share cause only a warning, because `asaman sync` does not
   /// re-resolve them when that date changes.
-  void checkCondaPackages(SourcePackage source, BuildPinSource.Locked pins, InstallerConfig installer) {
+  void checkCondaPackages(
+      SourcePackage source, BuildPinSource.Locked pins, InstallerConfig installer) {
     Instant cutoff =
         configuredLimit(
                 pins,
@@ -150,7 +151,10 @@ public record ExcludeNewerCheck(
   /// `exclude-newer-package` date, and to sdists with `build-deps = "source"`. In both cases,
   /// `asaman lock` accepts files that were added to a release later.
   private static Optional<String> fileForUploadTime(
-      Release release, BuildToolWheel tool, BuildPinSource.Locked pins, InstallerBuildSettings settings) {
+      Release release,
+      BuildToolWheel tool,
+      BuildPinSource.Locked pins,
+      InstallerBuildSettings settings) {
     if (tool.origin() == BuildToolWheel.Origin.SOURCE) {
       return pins.lock().requirement(release).files().stream()
           .map(DistributionFile::filename)
@@ -177,9 +181,11 @@ public record ExcludeNewerCheck(
   ///
   /// A project without `[tool.asaman.sync]` may have been locked with `--exclude-newer` on the
   /// command line. That option overrode the settings, so they impose no limit either.
-  private DependencyCooldown configuredLimit(BuildPinSource.Locked pins, ProjectConfig config, DependencyCooldown installerLimit) {
+  private DependencyCooldown configuredLimit(
+      BuildPinSource.Locked pins, ProjectConfig config, DependencyCooldown installerLimit) {
     if (!pins.pinFile().strict()
-        || (request.packages().syncSettings().isEmpty() && pins.entry().explicitCutoff().isPresent())) {
+        || (request.packages().syncSettings().isEmpty()
+            && pins.entry().explicitCutoff().isPresent())) {
       return DependencyCooldown.NONE;
     }
     return ExceptionTranslator.parse(

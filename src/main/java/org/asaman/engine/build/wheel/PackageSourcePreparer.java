@@ -6,11 +6,11 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
-import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -130,27 +130,33 @@ public record PackageSourcePreparer(
       LockedPackage entry,
       InstallerBuildSettings currentSettings,
       SourcePackage source) {
-    new InstallerSettingsTamperCheck(sourceFetcher.store(), pinFile).requireTrusted(entry, currentSettings);
+    new InstallerSettingsTamperCheck(sourceFetcher.store(), pinFile)
+        .requireTrusted(entry, currentSettings);
     SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
-    return pinnedSource.with(new SettingsOrderRestorer(entry.settings()).applyTo(pinnedSource.config()));
+    return pinnedSource.with(
+        new SettingsOrderRestorer(entry.settings()).applyTo(pinnedSource.config()));
   }
 
-  private SourcePackage applyAndCheckPins(PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
+  private SourcePackage applyAndCheckPins(
+      PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
     SourcePackage pinnedSource = applyPins(pinFile, source, pins);
     system.checkPins(pinFile, pinnedSource, listener);
     return pinnedSource;
   }
 
-  private SourcePackage applyPins(PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
+  private SourcePackage applyPins(
+      PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
     SourcePackage pinnedSource =
-        system.withPinnedCondaPackages(source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
+        system.withPinnedCondaPackages(
+            source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
     return new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
         .fetchPinned(pinFile, pins.wraps());
   }
 
   private SourcePackage withNewPins(SourcePackage source) {
     SourcePackage pinnedSource =
-        system.withPinnedCondaPackages(source, Optional.empty(), sourceFetcher.index(), cachePolicy, listener);
+        system.withPinnedCondaPackages(
+            source, Optional.empty(), sourceFetcher.index(), cachePolicy, listener);
     return system.rules().pinsMesonWraps()
         ? new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
             .fetchAndPin(listener)

@@ -25,8 +25,8 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
@@ -158,12 +158,15 @@ public final class BuildRequirementResolver {
         case Resolution.Failed(UvError error, boolean fatal) -> {
           if (i == 0 && !fatal) {
             candidates.all().stream().skip(1).forEach(cutoffs::add);
-            cutoffs.addAll(constraints.retryCutoffsForInstallerConfig(cutoffs.getFirst(), index, clock.instant()));
+            cutoffs.addAll(
+                constraints.retryCutoffsForInstallerConfig(
+                    cutoffs.getFirst(), index, clock.instant()));
             cutoffs
                 .subList(1, cutoffs.size())
                 .sort(Comparator.comparing(ExcludeNewerCutoff::instant));
             cutoffs.addAll(
-                constraints.retryCutoffsForAsamanConfig(cutoffs.getFirst(), index, clock.instant()));
+                constraints.retryCutoffsForAsamanConfig(
+                    cutoffs.getFirst(), index, clock.instant()));
           }
           if (fatal || i == cutoffs.size() - 1) {
             throw error.toException(packageLabel);

@@ -103,7 +103,10 @@ public record BuildToolConstraints(
     return asamanConfigRequirements.isEmpty()
         ? List.of()
         : laterCutoffsFor(
-            asamanConfigRequirements.stream().map(Requirement::parse).toList(), firstCutoff, index, now);
+            asamanConfigRequirements.stream().map(Requirement::parse).toList(),
+            firstCutoff,
+            index,
+            now);
   }
 
   private static List<ExcludeNewerCutoff> laterCutoffsFor(
@@ -127,7 +130,8 @@ public record BuildToolConstraints(
         .toList();
   }
 
-  private static Optional<Instant> findFirstUploadTime(Requirement requirement, PackageIndexClient index) {
+  private static Optional<Instant> findFirstUploadTime(
+      Requirement requirement, PackageIndexClient index) {
     return index.listFiles(requirement.name()).stream()
         .filter(file ->
             file.version(requirement.name()).filter(requirement.specifier()::contains).isPresent())

@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.LockedDistributionVerifier;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -26,9 +26,11 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final PythonInterpreter interpreter;
   private final BestWheelSelector wheelSelector;
   private final Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup;
-  private final ComputeOnceMap<PinnedBuildRequirement, BuildToolWheel> wheels = new ComputeOnceMap<>();
+  private final ComputeOnceMap<PinnedBuildRequirement, BuildToolWheel> wheels =
+      new ComputeOnceMap<>();
 
-  public BuildToolDownloader(CacheStore store, PackageIndexClient index, PythonInterpreter interpreter) {
+  public BuildToolDownloader(
+      CacheStore store, PackageIndexClient index, PythonInterpreter interpreter) {
     this(
         store, index, interpreter, new BestWheelSelector(interpreter::tags), _ -> Optional.empty());
   }
@@ -55,7 +57,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
 
   /// Returns a provider that also verifies that the package index really publishes each wheel.
   /// Without this check, a tampered lock file could supply the URL and hash of any file.
-  public BuildToolWheelProvider withIndexCheck(LockedDistributionVerifier fileCheck, PinnedBuildInputsFile pinFile) {
+  public BuildToolWheelProvider withIndexCheck(
+      LockedDistributionVerifier fileCheck, PinnedBuildInputsFile pinFile) {
     return (packageLabel, pin) -> {
       BuildToolWheel wheel = fetch(packageLabel, pin);
       Optional<URI> url =
@@ -67,7 +70,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                       .findFirst())
               .map(DistributionFile::url);
       fileCheck.requireListed(
-          new LockedDistributionVerifier.Pin(pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
+          new LockedDistributionVerifier.Pin(
+              pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
       return wheel;
     };
   }
@@ -88,7 +92,9 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
         .orElseGet(() -> {
           DistributionFile file =
               selectWheel(
-                  packageLabel, pin, lockedFiles.orElseGet(() -> listMatchingFiles(packageLabel, pin)));
+                  packageLabel,
+                  pin,
+                  lockedFiles.orElseGet(() -> listMatchingFiles(packageLabel, pin)));
           Digest digest =
               file.digest()
                   .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
@@ -118,7 +124,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
 
   /// Lists the project's files on the index, leaving out those whose hash contradicts `pin`. Throws
   /// if no file is left.
-  private List<DistributionFile> listMatchingFiles(String packageLabel, PinnedBuildRequirement pin) {
+  private List<DistributionFile> listMatchingFiles(
+      String packageLabel, PinnedBuildRequirement pin) {
     Optional<IndexProjectPage> project = index.findProject(pin.name());
     List<DistributionFile> files =
         project.stream()

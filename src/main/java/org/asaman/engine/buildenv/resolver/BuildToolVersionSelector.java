@@ -13,9 +13,9 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifier;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
 /// Predicts which release of a build tool, such as setuptools, uv would select. This lets

@@ -17,7 +17,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
 /// Supplies the URL of the index that installers use when none is configured, by querying uv.
-public record DefaultIndexUrlSupplier(Path uv, HostFileCache hostFileCache) implements Supplier<IndexUrl> {
+public record DefaultIndexUrlSupplier(Path uv, HostFileCache hostFileCache)
+    implements Supplier<IndexUrl> {
   private static final Pattern DEFAULT_INDEX_PATTERN =
       Pattern.compile("--default-index\\s.*?(https://[\\w.-]+/simple)\\b", Pattern.DOTALL);
 

@@ -25,9 +25,9 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifier;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.requirements.Version;
 
 /// Resolves simple build requirements without starting uv, with the same result as uv.
 ///
@@ -44,10 +44,13 @@ final class GreedyRequirementResolver {
   private final CacheStore store;
   private final PythonInterpreter interpreter;
   private final BestWheelSelector wheelSelector;
-  private final ComputeOnceMap<ProjectName, BuildToolVersionSelector> versionSelectors = new ComputeOnceMap<>();
-  private final ComputeOnceMap<DistributionFile, BuildToolMetadata> metadataCache = new ComputeOnceMap<>();
+  private final ComputeOnceMap<ProjectName, BuildToolVersionSelector> versionSelectors =
+      new ComputeOnceMap<>();
+  private final ComputeOnceMap<DistributionFile, BuildToolMetadata> metadataCache =
+      new ComputeOnceMap<>();
 
-  GreedyRequirementResolver(PackageIndexClient index, CacheStore store, PythonInterpreter interpreter) {
+  GreedyRequirementResolver(
+      PackageIndexClient index, CacheStore store, PythonInterpreter interpreter) {
     this.index = index;
     this.store = store;
     this.interpreter = interpreter;
@@ -64,7 +67,10 @@ final class GreedyRequirementResolver {
     }
     try {
       return Optional.of(resolveGreedily(requirements, cutoff));
-    } catch (FallBackToUvException | AsamanException | MachineSetupException | IllegalArgumentException _) {
+    } catch (FallBackToUvException
+        | AsamanException
+        | MachineSetupException
+        | IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -73,7 +79,8 @@ final class GreedyRequirementResolver {
       List<Requirement> requirements, Instant cutoff) {
     Map<ProjectName, VersionSpecifierSet> directSpecifiers = new HashMap<>();
     requirements.forEach(requirement ->
-        directSpecifiers.merge(requirement.name(), requirement.specifier(), VersionSpecifierSet::and));
+        directSpecifiers.merge(
+            requirement.name(), requirement.specifier(), VersionSpecifierSet::and));
     Function<Requirement, BuildToolVersionSelector.Candidate> selectNewest =
         requirement ->
             loadVersionSelector(requirement.name())

@@ -18,7 +18,8 @@ public final class PythonReleaseDates {
 
   private static SequencedMap<String, Instant> readTable() {
     SequencedMap<String, Instant> dates = new LinkedHashMap<>();
-    for (String line : ClasspathResources.lines("engine/environment/python-releases.txt").toList()) {
+    for (String line :
+        ClasspathResources.lines("engine/environment/python-releases.txt").toList()) {
       String[] fields = line.split(" ");
       dates.put(
           fields[0],

@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.ProcessExecutionContext.Mount;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexProxyServer;
 import org.asaman.engine.index.LoopbackServer;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
 import org.asaman.formats.problem.AsamanException;
@@ -157,7 +157,9 @@ public record UvRunner(
             file.toAbsolutePath().resolveSibling(""),
             "",
             Duration.ofSeconds(30));
-    return !run(process, ProcessExecutionContext.HOST, List.of()).stderr().contains("Failed to parse");
+    return !run(process, ProcessExecutionContext.HOST, List.of())
+        .stderr()
+        .contains("Failed to parse");
   }
 
   /// Installs local wheels into a virtual environment, offline. uv writes no metadata of its own,

@@ -134,7 +134,8 @@ public final class BuildEnvironmentFactory {
     return Digest.ofUtf8(String.join("\n", keyParts));
   }
 
-  private BuildEnvironment readOrInstall(String packageLabel, List<BuildToolWheel> wheels, Digest key) {
+  private BuildEnvironment readOrInstall(
+      String packageLabel, List<BuildToolWheel> wheels, Digest key) {
     return store
         .findDigest(key)
         .filter(store::has)

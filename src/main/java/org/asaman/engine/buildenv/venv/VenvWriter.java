@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.ExtractedDirectoryCache;
+import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -34,7 +34,8 @@ final class VenvWriter {
   private final CacheStore store;
   private final PythonInterpreter interpreter;
   private final PythonBytecodeCache bytecodeCache;
-  private final ComputeOnceMap<Digest, LazyInputDirectory.OnDisk> environments = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Digest, LazyInputDirectory.OnDisk> environments =
+      new ComputeOnceMap<>();
   private final ComputeOnceMap<String, Path> folders = new ComputeOnceMap<>();
 
   /// For each file written in this run, the folder that it was written to. Versions of a tool share
@@ -50,8 +51,7 @@ final class VenvWriter {
     this.bytecodeCache = new PythonBytecodeCache(store, interpreter);
   }
 
-  LazyInputDirectory.OnDisk materialize(
-      BuildEnvironment environment, VenvFileReader reader) {
+  LazyInputDirectory.OnDisk materialize(BuildEnvironment environment, VenvFileReader reader) {
     return environments.get(environment.digest(), () -> splitIntoMounts(environment, reader));
   }
 

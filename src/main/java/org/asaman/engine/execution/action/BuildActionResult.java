@@ -58,7 +58,9 @@ public record BuildActionResult(
     for (Reapi.OutputFile file : message.getOutputFilesList()) {
       outputs.add(
           new OutputFile(
-              file.getPath(), DigestProtobufConverter.fromProto(file.getDigest()), file.getIsExecutable()));
+              file.getPath(),
+              DigestProtobufConverter.fromProto(file.getDigest()),
+              file.getIsExecutable()));
     }
     Reapi.ExecutedActionMetadata metadata = message.getExecutionMetadata();
     return new BuildActionResult(

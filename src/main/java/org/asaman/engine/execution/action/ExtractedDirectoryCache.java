@@ -135,7 +135,8 @@ public record ExtractedDirectoryCache(
             if (status.isRegularFile()) {
               nodes.put(
                   name,
-                  new MerkleTreeDirectory.Node.File(digestFile(entry, status), status.isExecutable()));
+                  new MerkleTreeDirectory.Node.File(
+                      digestFile(entry, status), status.isExecutable()));
             }
             if (!status.isRegularFile() || !status.hasStandardMode()) {
               addModeMarker(nodes, name, status);

@@ -57,7 +57,8 @@ public record MerkleTreeDirectory(SortedMap<String, Node> nodes) {
       nodes.put(file.getName(), new Node.File(content, file.getIsExecutable()));
     }
     for (var folder : directory.getDirectoriesList()) {
-      nodes.put(folder.getName(), new Node.Folder(DigestProtobufConverter.fromProto(folder.getDigest())));
+      nodes.put(
+          folder.getName(), new Node.Folder(DigestProtobufConverter.fromProto(folder.getDigest())));
     }
     directory
         .getSymlinksList()

@@ -15,7 +15,8 @@ import org.asaman.formats.digest.Digest;
 /// Validates the untrusted build results from a remote server, and downloads their files.
 ///
 /// Subfolders and symlinks in an output folder are ignored, as in a local build.
-record ActionResultDownloader(CacheStore store, ContentAddressableStorageClient cas, GrpcRetrier retrier) {
+record ActionResultDownloader(
+    CacheStore store, ContentAddressableStorageClient cas, GrpcRetrier retrier) {
   private static final long MAX_OUTPUT_BYTES = 4L << 30;
   private static final int MAX_OUTPUT_FILES = 4096;
   private static final int MAX_OUTPUT_FOLDERS = 16;

@@ -86,7 +86,8 @@ final class BlobUploader {
       switch (node) {
         case Node.File(Digest content, boolean _) -> {
           Path path = pathsByDigest.get(content);
-          blobs.add(path == null ? UploadableBlob.of(content, store) : UploadableBlob.of(content, path));
+          blobs.add(
+              path == null ? UploadableBlob.of(content, store) : UploadableBlob.of(content, path));
         }
         case Node.Folder(Digest subfolder) ->
             collectBlobs(subfolder, pathsByDigest, blobs, visitedFolders);

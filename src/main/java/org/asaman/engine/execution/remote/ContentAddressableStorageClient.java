@@ -36,7 +36,8 @@ import org.asaman.formats.problem.AsamanException;
 /// streams large ones.
 ///
 /// Every downloaded blob is verified against its digest.
-record ContentAddressableStorageClient(GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
+record ContentAddressableStorageClient(
+    GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
   /// Limits a `FindMissingBlobs` request to about 1.5 MB.
   private static final int MAX_DIGESTS_PER_REQUEST = 20_000;
 

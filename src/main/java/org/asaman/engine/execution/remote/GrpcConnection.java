@@ -43,7 +43,8 @@ final class GrpcConnection implements AutoCloseable {
 
   final LongAdder bytesReceived = new LongAdder();
 
-  GrpcConnection(RemoteConnectionOptions options, String clientNameAndVersion, RetryPolicy retryPolicy) {
+  GrpcConnection(
+      RemoteConnectionOptions options, String clientNameAndVersion, RetryPolicy retryPolicy) {
     this.options = options;
     this.retryPolicy = retryPolicy;
     this.channel = openChannel(options);
@@ -55,7 +56,8 @@ final class GrpcConnection implements AutoCloseable {
             channel::resetConnectBackoff);
     this.channelWithHeaders =
         ClientInterceptors.intercept(
-            channel, MetadataUtils.newAttachHeadersInterceptor(buildHeaders(options, clientNameAndVersion)));
+            channel,
+            MetadataUtils.newAttachHeadersInterceptor(buildHeaders(options, clientNameAndVersion)));
   }
 
   private static ManagedChannel openChannel(RemoteConnectionOptions options) {
@@ -97,7 +99,8 @@ final class GrpcConnection implements AutoCloseable {
     return builder.build();
   }
 
-  private static Metadata buildHeaders(RemoteConnectionOptions options, String clientNameAndVersion) {
+  private static Metadata buildHeaders(
+      RemoteConnectionOptions options, String clientNameAndVersion) {
     Metadata headers = new Metadata();
     for (var header : options.headers().entrySet()) {
       headers.put(

@@ -20,7 +20,8 @@ public final class RemoteBuildClient implements AutoCloseable {
   private final Usage usage;
   private final Consumer<String> warnings;
   private final RemoteActionCache actionCache;
-  private final ComputeOnceMap<WorkerRequirements, ProbedWorkers> probedWorkers = new ComputeOnceMap<>();
+  private final ComputeOnceMap<WorkerRequirements, ProbedWorkers> probedWorkers =
+      new ComputeOnceMap<>();
 
   /// Describes how a run uses the server.
   ///
@@ -57,11 +58,13 @@ public final class RemoteBuildClient implements AutoCloseable {
       CacheStore store,
       Consumer<String> warnings)
       throws InterruptedException {
-    GrpcConnection connection = new GrpcConnection(options, clientNameAndVersion, RetryPolicy.DEFAULT);
+    GrpcConnection connection =
+        new GrpcConnection(options, clientNameAndVersion, RetryPolicy.DEFAULT);
     try {
       RemoteServerCapabilities capabilities =
           RemoteServerCapabilities.query(connection, usage.executesActions());
-      return new RemoteBuildClient(new RemoteServerSession(connection, capabilities, store), usage, warnings);
+      return new RemoteBuildClient(
+          new RemoteServerSession(connection, capabilities, store), usage, warnings);
     } catch (RuntimeException | InterruptedException e) {
       connection.close();
       throw e;
@@ -117,7 +120,8 @@ public final class RemoteBuildClient implements AutoCloseable {
         });
   }
 
-  private BuildActionExecutor createExecutor(Optional<RootfsManifest> rootfs, CachePolicy cachePolicy) {
+  private BuildActionExecutor createExecutor(
+      Optional<RootfsManifest> rootfs, CachePolicy cachePolicy) {
     return new RemoteExecutor(server, rootfs, actionCache, cachePolicy, usage.jobs());
   }
 

@@ -46,7 +46,8 @@ record RemoteExecutor(
         Optional<Reapi.ExecuteResponse> response = operation.run();
         if (response.isEmpty()) {
           Digest emptyLog = server.store.put(new byte[0]);
-          return new BuildActionResult(List.of(), TIMED_OUT, emptyLog, BuildActionResult.REMOTE_WORKER, 0);
+          return new BuildActionResult(
+              List.of(), TIMED_OUT, emptyLog, BuildActionResult.REMOTE_WORKER, 0);
         }
         if (response.get().getResult().getExitCode() != 0
             && response.get().getCachedResult()

@@ -20,8 +20,10 @@ final class RemoteServerSession {
   final BlobUploader uploader;
   final ActionResultDownloader resultDownloader;
 
-  RemoteServerSession(GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
-    ContentAddressableStorageClient cas = new ContentAddressableStorageClient(connection, capabilities, store);
+  RemoteServerSession(
+      GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
+    ContentAddressableStorageClient cas =
+        new ContentAddressableStorageClient(connection, capabilities, store);
     this.connection = connection;
     this.retrier = connection.retrier;
     this.capabilities = capabilities;

@@ -29,7 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// on one worker before the first build.
 ///
 /// @param executor must bypass the server's cache, so that the script runs every time
-record RemoteWorkerProbe(RemoteServerSession server, BuildActionExecutor executor, Consumer<String> warnings) {
+record RemoteWorkerProbe(
+    RemoteServerSession server, BuildActionExecutor executor, Consumer<String> warnings) {
   private static final String WORK_FOLDER = "tmp/asaman-workers";
   private static final String OUTPUT_FOLDER = "out";
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -49,7 +50,8 @@ record RemoteWorkerProbe(RemoteServerSession server, BuildActionExecutor executo
   SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs)
       throws InterruptedException {
     SortedMap<String, String> hashesByPath = expectedHashes(requirements, rootfs);
-    BuildActionResult result = executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
+    BuildActionResult result =
+        executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
     if (result.exitCode() != 0) {
       throw unsuitableWorkersError(
           requirements, "cannot start " + requirements.interpreter() + formatLastLogLine(result));

@@ -140,7 +140,8 @@ public record RootfsCache(CacheStore store) {
   }
 
   private static Optional<Digest> tarCacheKey(Path tar) throws IOException {
-    return HostFileCache.fingerprint(tar).map(fingerprint -> Digest.ofUtf8("root of " + fingerprint));
+    return HostFileCache.fingerprint(tar)
+        .map(fingerprint -> Digest.ofUtf8("root of " + fingerprint));
   }
 
   /// Copies a folder or extracts a tar into the cache. If the tar holds a container image, unpacks

@@ -13,8 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.archive.RootfsEntryValidator;
 import org.asaman.formats.archive.RootfsArchiveReader;
+import org.asaman.formats.archive.RootfsEntryValidator;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.sandbox.ArchiveExtractor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.files.ExtractionDirectory;
@@ -31,7 +31,8 @@ final class RootfsMerkleTreeBuilder implements ArchiveMemberSink {
   ///
   /// @param destination an empty folder to copy the files to; if absent, the files are only hashed
   RootfsMerkleTreeBuilder(Optional<Path> destination) throws IOException {
-    this.extractor = destination.map(folder -> new ArchiveExtractor(new ExtractionDirectory(folder)));
+    this.extractor =
+        destination.map(folder -> new ArchiveExtractor(new ExtractionDirectory(folder)));
     if (destination.isPresent()) {
       FilePermissions.makeTraversable(destination.get());
     }

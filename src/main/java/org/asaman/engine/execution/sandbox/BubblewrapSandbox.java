@@ -21,7 +21,10 @@ record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcfsMountMode 
 
   @Override
   public List<String> commandLine(
-      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts,
+      SandboxSpec spec,
+      Path scratch,
+      UnaryOperator<Path> toAccessiblePath) {
     String uid = "" + spec.properties().uid();
     List<String> command =
         new ArrayList<>(List.of(executable.toString(), "--die-with-parent", "--new-session"));

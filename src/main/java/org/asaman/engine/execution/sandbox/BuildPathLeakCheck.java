@@ -28,7 +28,8 @@ final class BuildPathLeakCheck {
 
   /// Throws if the wheels of two builds differ in content. File order and timestamps are ignored,
   /// because asaman normalizes both afterwards.
-  static void requireSameWheel(BuildActionResult firstBuild, BuildActionResult secondBuild, CacheStore store)
+  static void requireSameWheel(
+      BuildActionResult firstBuild, BuildActionResult secondBuild, CacheStore store)
       throws IOException {
     if (!hasWheel(secondBuild)) {
       return;

@@ -101,7 +101,8 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
   static HostBuildDirectory acquireRandom(String requestedPath)
       throws IOException, InterruptedException {
     String randomParent = RANDOM_PATH_PREFIX + UUID.randomUUID().toString().substring(0, 8);
-    return acquire(requestedPath, Path.of(randomParent).resolve(Path.of(requestedPath).getFileName()));
+    return acquire(
+        requestedPath, Path.of(randomParent).resolve(Path.of(requestedPath).getFileName()));
   }
 
   /// Returns true if the build asked for a directory in `/tmp/pip-wheel-build`, but got a random

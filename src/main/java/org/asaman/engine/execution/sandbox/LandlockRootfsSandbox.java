@@ -40,7 +40,10 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
 
   @Override
   public List<String> commandLine(
-      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts,
+      SandboxSpec spec,
+      Path scratch,
+      UnaryOperator<Path> toAccessiblePath) {
     try {
       Path folder = FilePermissions.createPublicFolder(scratch.resolve("files")).toRealPath();
       FilePermissions.set(

@@ -97,13 +97,17 @@ record LandlockSandbox(
           "",
           () ->
               Files.writeString(
-                  scriptDirectory.resolve(script), ClasspathResources.text("engine/exec/" + script)));
+                  scriptDirectory.resolve(script),
+                  ClasspathResources.text("engine/exec/" + script)));
     }
   }
 
   @Override
   public List<String> commandLine(
-      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts,
+      SandboxSpec spec,
+      Path scratch,
+      UnaryOperator<Path> toAccessiblePath) {
     List<String> readablePaths = new ArrayList<>();
     systemMounts.binds().stream()
         .filter(bind -> bind.source().toString().equals(bind.target()))
@@ -224,7 +228,8 @@ record LandlockSandbox(
           && sitePackages.toRealPath().startsWith(workingDirectory.toRealPath())) {
         replaceFile(
             sitePackages.resolve("_asaman_stand_ins.py"),
-            RootfsDirectory.sortedListingsScript() + ClasspathResources.text("engine/exec/stand_ins.py"));
+            RootfsDirectory.sortedListingsScript()
+                + ClasspathResources.text("engine/exec/stand_ins.py"));
         replaceFile(sitePackages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
       }
     }

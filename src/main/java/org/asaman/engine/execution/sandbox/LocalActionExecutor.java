@@ -103,7 +103,11 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     toolchain.rustSysroot().ifPresent(prefixes::add);
     SandboxSelector selector =
         new SandboxSelector(
-            store, SandboxSystemMounts.forHost(prefixes), /* isSystemTrusted= */ true, limits, environment);
+            store,
+            SandboxSystemMounts.forHost(prefixes),
+            /* isSystemTrusted= */ true,
+            limits,
+            environment);
     return new LocalActionExecutor(
         store, toolchain.rustSysroot(), Optional.of(selector.selectSandbox(kind)), limits);
   }
@@ -125,7 +129,8 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   @Override
-  public BuildActionResult execute(BuildAction action, Observer observer) throws InterruptedException {
+  public BuildActionResult execute(BuildAction action, Observer observer)
+      throws InterruptedException {
     return execute(action, "", observer);
   }
 
@@ -349,8 +354,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     try {
       while (!process.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
         outputReader.progress().ifPresent(observer::onProgress);
-        if (System.nanoTime() > deadline
-            || outputReader.idleTime().compareTo(timeout.idle()) > 0) {
+        if (System.nanoTime() > deadline || outputReader.idleTime().compareTo(timeout.idle()) > 0) {
           return TIMED_OUT;
         }
         if (outputReader.exceedsLimit()) {

@@ -81,7 +81,8 @@ public record RootfsExecutionContext(
       SandboxKind kind,
       Map<String, String> environment) {
     requirePrograms(rootfs, displayName, "install coreutils and tar in it");
-    SandboxSelector selector = SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
+    SandboxSelector selector =
+        SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     try {
       return new RootfsExecutionContext(store, rootfs, selector.selectSandbox(kind));
     } catch (AsamanException e) {
@@ -113,7 +114,8 @@ public record RootfsExecutionContext(
   public static RootfsExecutionContext createHermetic(
       CacheStore store, RootfsDirectory rootfs, SandboxKind kind, Map<String, String> environment) {
     requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
-    SandboxSelector selector = SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
+    SandboxSelector selector =
+        SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     return new RootfsExecutionContext(
         store, rootfs, selector.selectSandbox(kind, Sandbox::forHermeticRootfs));
   }
@@ -152,7 +154,8 @@ public record RootfsExecutionContext(
   /// reason for a failure, or empty on success.
   public Optional<String> fakeClockUnavailableReason() {
     Optional<String> reason =
-        LibfaketimeLocator.unavailableReason().filter(_ -> LibfaketimeLocator.findInRootfs(rootfs).isEmpty());
+        LibfaketimeLocator.unavailableReason()
+            .filter(_ -> LibfaketimeLocator.findInRootfs(rootfs).isEmpty());
     if (reason.isPresent()) {
       return reason;
     }

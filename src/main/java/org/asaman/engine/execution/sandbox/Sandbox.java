@@ -51,5 +51,8 @@ interface Sandbox {
   /// @param toAccessiblePath translates a host path, such as one under `/root`, into a path that
   ///   the sandbox's unprivileged user can open
   List<String> commandLine(
-      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath);
+      SandboxSystemMounts systemMounts,
+      SandboxSpec spec,
+      Path scratch,
+      UnaryOperator<Path> toAccessiblePath);
 }

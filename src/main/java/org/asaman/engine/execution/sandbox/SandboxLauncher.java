@@ -28,7 +28,10 @@ import org.asaman.formats.project.RealPath;
 /// some inputs, such as a cache under `/root`. These inputs are first bind-mounted under `/tmp`, in
 /// a private mount namespace.
 record SandboxLauncher(
-    SandboxSystemMounts systemMounts, Sandbox sandbox, SandboxLimits limits, boolean startedAsRoot) {
+    SandboxSystemMounts systemMounts,
+    Sandbox sandbox,
+    SandboxLimits limits,
+    boolean startedAsRoot) {
   /// The file descriptor from which a sandbox reads the seccomp filter.
   static final int SECCOMP_FD = 9;
 

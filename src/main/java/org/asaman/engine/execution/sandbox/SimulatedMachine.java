@@ -36,7 +36,8 @@ record SimulatedMachine(ExecutionProperties properties) {
     if (properties.clock().isPresent()) {
       binds.add(
           new BindMount(
-              rootfsLibfaketime.or(LibfaketimeLocator::findOnHost).orElseThrow(), LIBFAKETIME_PATH));
+              rootfsLibfaketime.or(LibfaketimeLocator::findOnHost).orElseThrow(),
+              LIBFAKETIME_PATH));
       files.put("/etc/ld.so.preload", LIBFAKETIME_PATH + "\n");
       files.put("/etc/faketimerc", properties.clock().get() + "\n");
     }

@@ -43,7 +43,10 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
 
   @Override
   public List<String> commandLine(
-      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts,
+      SandboxSpec spec,
+      Path scratch,
+      UnaryOperator<Path> toAccessiblePath) {
     List<String> command = new ArrayList<>(List.of("unshare", "--user", "--map-root-user"));
     command.addAll(List.of("--mount", "--pid", "--ipc", "--uts", "--cgroup"));
     if (!spec.properties().hasNetwork()) {
@@ -55,7 +58,10 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
   }
 
   private String setupScript(
-      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts,
+      SandboxSpec spec,
+      Path scratch,
+      UnaryOperator<Path> toAccessiblePath) {
     return "R=%s W=%s N=%s\n"
             .formatted(
                 quote(scratch.toString()),

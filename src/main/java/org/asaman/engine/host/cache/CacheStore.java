@@ -63,7 +63,8 @@ public final class CacheStore implements AutoCloseable {
   /// Opens the cache at `root`, creating it if the folder is missing or empty.
   public static CacheStore open(Path root) {
     try {
-      ValidatedCacheDirectory directory = ValidatedCacheDirectory.open(root.toAbsolutePath().normalize());
+      ValidatedCacheDirectory directory =
+          ValidatedCacheDirectory.open(root.toAbsolutePath().normalize());
       CacheStore store =
           new CacheStore(directory, PerRunTempDirectory.open(directory.root().resolve("tmp")));
       // Another process may be evicting entries right now. Take the cache lock once to wait for it.

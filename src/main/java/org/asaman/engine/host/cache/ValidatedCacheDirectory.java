@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
-import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 
 /// A cache directory that has been checked to be safe to use.

@@ -10,8 +10,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Objects;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.ConfigReader;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 

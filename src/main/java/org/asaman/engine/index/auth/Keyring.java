@@ -16,12 +16,12 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
-import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 
 /// Fetches credentials from the `keyring` command, and caches the result for each index.
 public final class Keyring {

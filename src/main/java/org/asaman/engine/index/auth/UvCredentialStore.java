@@ -23,7 +23,8 @@ public final class UvCredentialStore {
   private final List<Credential> credentials;
 
   public UvCredentialStore(Map<String, String> environment) {
-    PackageManagerConfigReader settings = new PackageManagerConfigReader(Path.of(""), environment, Map.of());
+    PackageManagerConfigReader settings =
+        new PackageManagerConfigReader(Path.of(""), environment, Map.of());
     Optional<Path> dataHome =
         settings
             .environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")

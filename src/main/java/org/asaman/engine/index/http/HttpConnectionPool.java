@@ -64,8 +64,9 @@ public final class HttpConnectionPool {
                         .caCertificates()
                         .createTrustManager(environment, FileSystems.getDefault()))));
     Lazy<TlsSocketStrategy> insecureTls =
-        new Lazy<>(
-            () -> createTlsStrategy(ServerCertificateVerifier.createSslContext(settings, Optional.empty())));
+        new Lazy<>(() ->
+            createTlsStrategy(
+                ServerCertificateVerifier.createSslContext(settings, Optional.empty())));
     TlsSocketStrategy tls =
         (socket, host, port, attachment, context) ->
             (ServerCertificateVerifier.isTrustedHost(settings.trustedHosts(), host, port)

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 
 /// Selects the HTTP proxy for a request. A configured proxy takes precedence over environment
 /// variables such as `HTTPS_PROXY` and `NO_PROXY`.

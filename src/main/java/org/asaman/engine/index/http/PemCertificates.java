@@ -40,7 +40,8 @@ final class PemCertificates {
 
   /// Caches parsed certificates by their PEM text, because parsing is slow and a run creates
   /// several HTTP clients.
-  private static final ComputeOnceMap<String, List<Certificate>> PARSE_CACHE = new ComputeOnceMap<>();
+  private static final ComputeOnceMap<String, List<Certificate>> PARSE_CACHE =
+      new ComputeOnceMap<>();
 
   private PemCertificates() {}
 

@@ -28,8 +28,8 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 
 /// Downloads packages and repodata from a conda channel, with the same retries, timeouts,

@@ -51,7 +51,8 @@ public record ConfiguredPackageIndex(
   public ConfiguredPackageIndex withPinnedPackages(Collection<String> packages) {
     Set<String> mergedPackages = new HashSet<>(pinnedPackages);
     mergedPackages.addAll(packages);
-    return new ConfiguredPackageIndex(name, index, role, mergedPackages, excludedPackages, authPolicy);
+    return new ConfiguredPackageIndex(
+        name, index, role, mergedPackages, excludedPackages, authPolicy);
   }
 
   /// Returns a copy without a URL, which means "use the index in pip's configuration".

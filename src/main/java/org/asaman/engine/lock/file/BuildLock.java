@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -206,7 +206,8 @@ public record BuildLock(
   LockedInterpreter toolPython() {
     return hermeticToolchain().isEmpty()
         ? interpreter
-        : LockedInterpreter.hermetic(new PythonBuildTarget(python(), LinuxTargetPlatform.BUILD_HOST));
+        : LockedInterpreter.hermetic(
+            new PythonBuildTarget(python(), LinuxTargetPlatform.BUILD_HOST));
   }
 
   /// Returns the package versions that the user's requirements ask for, whether built or

@@ -94,7 +94,8 @@ public record BuildLockDiff(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private void diffTarget(BuildLock oldLock, BuildLock newLock, BundledLibraryFinder bundledLibraries) {
+  private void diffTarget(
+      BuildLock oldLock, BuildLock newLock, BundledLibraryFinder bundledLibraries) {
     List<Pin> sharedChanges = diffCondaPackages(oldLock.toolchain(), newLock.toolchain());
     for (LockedPackage entry : newLock.packages().values()) {
       LockedPackage oldEntry = oldLock.packages().get(entry.release());

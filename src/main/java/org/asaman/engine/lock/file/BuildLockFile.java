@@ -116,7 +116,8 @@ public final class BuildLockFile {
   /// possible.
   ///
   /// @param lockReader reads the whole lock, and throws if it is damaged
-  public static LockHeader readHeader(Path file, Supplier<Optional<MultiTargetBuildLock>> lockReader) {
+  public static LockHeader readHeader(
+      Path file, Supplier<Optional<MultiTargetBuildLock>> lockReader) {
     try {
       return lockReader
           .get()

@@ -17,15 +17,15 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -233,7 +233,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.TOOLCHAIN);
     List<CondaPackage> packages = table.parseEach("packages", CondaPackage::parse);
     if (!rules.supportsMultiTargetLock()
-        && table.parseRequired("spec", ToolchainSpec::parse).platform() != LinuxTargetPlatform.BUILD_HOST) {
+        && table.parseRequired("spec", ToolchainSpec::parse).platform()
+            != LinuxTargetPlatform.BUILD_HOST) {
       throw table.error("spec", "this format has no platforms", RECREATE_HINT);
     }
     return table.parseRequired(

@@ -63,7 +63,8 @@ public final class BuildLockWriter {
   /// Returns the lock as TOML that can be moved to another folder or machine. A local path such as
   /// `vendor/a.tar.gz` is written as just `a.tar.gz`.
   public static String renderPortable(BuildLock lock) {
-    return render(new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
+    return render(
+        new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
   }
 
   private static String render(

@@ -10,8 +10,8 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -157,8 +157,8 @@ public record LockOptions(
   /// Returns every combination of Python and platform, in build order.
   public List<PythonBuildTarget> targets() {
     return platforms.stream()
-        .flatMap(
-            platform -> minorVersions().stream().map(python -> new PythonBuildTarget(python, platform)))
+        .flatMap(platform ->
+            minorVersions().stream().map(python -> new PythonBuildTarget(python, platform)))
         .toList();
   }
 

@@ -122,7 +122,8 @@ public record LockedPackage(
       case RequirementTarget.Named _ -> true;
       case RequirementTarget.Unbuildable _ -> false;
       case RequirementTarget.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
-      case RequirementTarget.Url url -> PackageIndexClient.urlForLock(url.uri()).equals(sdist.url());
+      case RequirementTarget.Url url ->
+          PackageIndexClient.urlForLock(url.uri()).equals(sdist.url());
       case RequirementTarget.ArchivePath path -> {
         try {
           Digest digest = Digest.of(Files.readAllBytes(path.path()));

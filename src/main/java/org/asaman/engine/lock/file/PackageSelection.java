@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -30,7 +30,10 @@ public record PackageSelection(
     Optional<SyncSettings> syncSettings) {
   public static final PackageSelection DEFAULT =
       new PackageSelection(
-          GroupAndExtraSelection.BUILD_DEFAULTS, Set.of(), LockCreatedByField.LOCK, Optional.empty());
+          GroupAndExtraSelection.BUILD_DEFAULTS,
+          Set.of(),
+          LockCreatedByField.LOCK,
+          Optional.empty());
 
   private static final String ONLY_BINARY_PREFIX = "--only-binary=";
 
@@ -45,13 +48,15 @@ public record PackageSelection(
   /// They normally come from `[tool.asaman.sync."uv.lock"]`. Older versions of `asaman sync` saved
   /// them only in the build lock, so that is the fallback.
   public static PackageSelection readFor(Path input) {
-    ProjectConfig settings = LockOptions.withLockedPythonOrder(UnixFileOwnership.readConfigBeside(input), input);
+    ProjectConfig settings =
+        LockOptions.withLockedPythonOrder(UnixFileOwnership.readConfigBeside(input), input);
     return settings
         .findSyncConfig(input)
         .map(table -> of(table, settings))
         .or(() ->
             Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
-                .filter(lockedSelection -> lockedSelection.createdBy == LockCreatedByField.EARLIER_SYNC))
+                .filter(lockedSelection ->
+                    lockedSelection.createdBy == LockCreatedByField.EARLIER_SYNC))
         .orElse(DEFAULT);
   }
 
@@ -70,7 +75,8 @@ public record PackageSelection(
     return createdBy != LockCreatedByField.LOCK;
   }
 
-  public PackageSelection with(GroupAndExtraSelection newSelection, Set<OnlyBinaryEntry> newOnlyBinary) {
+  public PackageSelection with(
+      GroupAndExtraSelection newSelection, Set<OnlyBinaryEntry> newOnlyBinary) {
     return new PackageSelection(newSelection, newOnlyBinary, createdBy, syncSettings);
   }
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
@@ -16,8 +16,8 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerBuildSettings;
-import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
@@ -55,7 +55,8 @@ public record ExpectedBuildInputs(
     Optional<LockedPackage> entry =
         entries.stream()
             .filter(candidate ->
-                VersionSpecifierSet.pinnedTo(candidate.release().version()).contains(wheel.version()))
+                VersionSpecifierSet.pinnedTo(candidate.release().version())
+                    .contains(wheel.version()))
             .min(Comparator.comparing(candidate -> !candidate.release().equals(wheel.release())));
     Optional<RequirementLine> line =
         lines.stream()
@@ -74,7 +75,9 @@ public record ExpectedBuildInputs(
             .min(
                 Comparator.comparing(requirement ->
                     entry.filter(lockEntry -> lockEntry.satisfies(requirement)).isEmpty()));
-    PinnedBuildInputsFile pinFile = PinnedBuildInputsFile.strict(BuildLockFile.pathFor(file), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK);
+    PinnedBuildInputsFile pinFile =
+        PinnedBuildInputsFile.strict(
+            BuildLockFile.pathFor(file), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         file,
@@ -90,7 +93,8 @@ public record ExpectedBuildInputs(
   public static ExpectedBuildInputs forProjectFolder(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
     PinnedBuildInputsFile pinFile =
-        PinnedBuildInputsFile.strict(BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK);
+        PinnedBuildInputsFile.strict(
+            BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),

@@ -11,9 +11,9 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.ProjectPythonFinder;
-import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
@@ -99,7 +99,8 @@ public final class ExpectedBuildInputsFinder {
   public static boolean isOutputFolder(Path folder) {
     Path projectFolder = findProjectFolder();
     Optional<String> configuredOutput =
-        UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml")).option("--output");
+        UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml"))
+            .option("--output");
     return hasBuildRecords(folder)
         || RealPath.of(folder)
             .equals(

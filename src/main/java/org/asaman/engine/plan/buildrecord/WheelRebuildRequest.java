@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -41,7 +41,8 @@ public record WheelRebuildRequest(
             .map(pins -> pins.lock().interpreter().version())
             .orElse(recordedInputs.python().version());
     PythonVersionName lockedPython = new PythonVersionName(version, wheel.name().isFreeThreaded());
-    PythonInterpreter python = closestPython(pythons, lockedPython, recordedInputs.python().version());
+    PythonInterpreter python =
+        closestPython(pythons, lockedPython, recordedInputs.python().version());
     return new WheelRebuildRequest(
         wheel, expected, request.withPython(python.executable()), inputs);
   }

@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
+import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.RequirementsFileOptions;
-import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Collects warnings about package manager settings that asaman ignores, such as uv's
@@ -84,8 +84,7 @@ public final class IgnoredSettingWarnings {
     }
     options.stream()
         .filter(line ->
-            !RequirementsFileOptions.optionValues(List.of(line), PipOption.ONLY_BINARY)
-                .isEmpty())
+            !RequirementsFileOptions.optionValues(List.of(line), PipOption.ONLY_BINARY).isEmpty())
         .forEach(line -> warn(line.origin().toString(), "this --only-binary", ONLY_BINARY_HINT));
   }
 

@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.InstallerBuildSettings.Setting;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -71,7 +71,8 @@ public record InstallerConfig(
   ///
   /// @param fromSource whether `--build-deps=source` is set, in which case patches are applied
   ///   anyway
-  public boolean needsSourceBuild(Release tool, InstallerBuildSettings settings, boolean fromSource) {
+  public boolean needsSourceBuild(
+      Release tool, InstallerBuildSettings settings, boolean fromSource) {
     return settings.isNoBinary(tool.name())
         || (!fromSource
             && findRequirement(tool.name()).isEmpty()

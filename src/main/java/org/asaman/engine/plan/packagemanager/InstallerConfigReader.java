@@ -21,15 +21,16 @@ import org.asaman.engine.plan.packagemanager.PackageManagerSettingsAdapter.Build
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings.Constraint;
 import org.asaman.formats.config.InstallerBuildSettings.Kind;
 import org.asaman.formats.config.InstallerBuildSettings.Setting;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -37,7 +38,6 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsFileOptions;
-import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -78,7 +78,8 @@ public final class InstallerConfigReader {
   /// @param nonIndexPackages the packages that the input file takes from a URL, git or a path
   public InstallerConfig read(
       ProjectConfig config, List<PipOptionLine> options, Set<ProjectName> nonIndexPackages) {
-    PackageManagerSettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
+    PackageManagerSettingsAdapter adapter =
+        PackageManagerSettings.adapter(PackageManager.of(input));
     Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
     PipConfigReader pip = new PipConfigReader(Optional.empty(), settingsReader.environment());
     Stream.of(
@@ -96,7 +97,8 @@ public final class InstallerConfigReader {
     }
     adapter.warnAboutIgnoredSettings(settingsReader, ignoredSettings);
     readSources();
-    Optional<ProjectName> projectName = FirstPartyProjectDetector.readName(uvFiles.findProjectFolder());
+    Optional<ProjectName> projectName =
+        FirstPartyProjectDetector.readName(uvFiles.findProjectFolder());
     nonIndexPackages.forEach(name ->
         nonIndexSources.putIfAbsent(
             name,
@@ -154,14 +156,16 @@ public final class InstallerConfigReader {
         addConstraint(new Constraint(requirement, line.hashes()), file);
       } else {
         line.project()
-            .ifPresent(name -> nonIndexSources.put(name, new NonIndexSource(file, Optional.empty())));
+            .ifPresent(
+                name -> nonIndexSources.put(name, new NonIndexSource(file, Optional.empty())));
       }
     }
   }
 
   private void addConstraint(Constraint constraint, String location) {
     if (constraint.requirement().url().isPresent()) {
-      nonIndexSources.put(constraint.requirement().name(), new NonIndexSource(location, Optional.empty()));
+      nonIndexSources.put(
+          constraint.requirement().name(), new NonIndexSource(location, Optional.empty()));
     } else {
       addOrWarn(
           globalSettings, location, Kind.BUILD_CONSTRAINT_DEPENDENCIES, constraint.toString());
@@ -237,7 +241,8 @@ public final class InstallerConfigReader {
     TomlTableReader project =
         requireTrustedOwner(
             script.orElseGet(() ->
-                PackageManagerConfigReader.readToolTable(uvFiles.workspaceProjects().getFirst(), "uv")));
+                PackageManagerConfigReader.readToolTable(
+                    uvFiles.workspaceProjects().getFirst(), "uv")));
     if (files.stream().noneMatch(file -> file.file().equals(project.file()))) {
       readUvConstraints(project);
     }
@@ -255,7 +260,8 @@ public final class InstallerConfigReader {
   }
 
   private Optional<TomlTableReader> readScriptSettings() {
-    return InlineScriptMetadata.readForLock(input).map(script -> script.metadata().tableAt("tool.uv"));
+    return InlineScriptMetadata.readForLock(input)
+        .map(script -> script.metadata().tableAt("tool.uv"));
   }
 
   /// Collects the packages that must not come from an index: workspace members, and the git, URL
@@ -275,8 +281,8 @@ public final class InstallerConfigReader {
       FirstPartyProjectDetector.readName(member)
           .filter(name ->
               !member.equals(uvFiles.findProjectFolder()) || nonIndexSources.containsKey(name))
-          .ifPresent(
-              name -> nonIndexSources.put(name, new NonIndexSource("the workspace", Optional.of(member))));
+          .ifPresent(name ->
+              nonIndexSources.put(name, new NonIndexSource("the workspace", Optional.of(member))));
     }
   }
 
@@ -290,7 +296,8 @@ public final class InstallerConfigReader {
   private List<Setting> readCutoffs(TomlTableReader file) {
     List<Setting> cutoffs = new ArrayList<>();
     if (file.has("exclude-newer")) {
-      addOrWarn(cutoffs, file.file(), Kind.EXCLUDE_NEWER, readExcludeNewerText(file, "exclude-newer"));
+      addOrWarn(
+          cutoffs, file.file(), Kind.EXCLUDE_NEWER, readExcludeNewerText(file, "exclude-newer"));
     }
     TomlTableReader cutoffsByTool = file.tableOrEmpty("exclude-newer-package");
     cutoffsByTool

@@ -39,7 +39,8 @@ public final class PackageManagerSettings {
       Map<String, String> markers,
       Supplier<IndexUrl> publicIndex) {
     Path file = input.toAbsolutePath().normalize();
-    PackageManagerConfigReader settings = PackageManagerConfigReader.forInputFile(file, environment, markers);
+    PackageManagerConfigReader settings =
+        PackageManagerConfigReader.forInputFile(file, environment, markers);
     Optional<TomlTableReader> script =
         InlineScriptMetadata.readForLock(file)
             .map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));

@@ -24,7 +24,8 @@ interface PackageManagerSettingsAdapter {
   }
 
   /// Returns the indexes with their credentials, in the order in which the manager queries them.
-  List<ConfiguredPackageIndex> readIndexes(PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex);
+  List<ConfiguredPackageIndex> readIndexes(
+      PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex);
 
   /// Returns true if the project configures indexes for this package manager, as in
   /// `[[tool.poetry.source]]`. asaman then also uses those indexes for a `requirements.txt` in the

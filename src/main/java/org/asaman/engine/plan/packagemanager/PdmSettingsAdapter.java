@@ -23,10 +23,12 @@ final class PdmSettingsAdapter implements PackageManagerSettingsAdapter {
   }
 
   @Override
-  public void warnAboutIgnoredSettings(PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
+  public void warnAboutIgnoredSettings(
+      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
     TomlTableReader resolution =
         PackageManagerConfigReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
-    ignoredSettings.warnIfSet(resolution, "exclude-newer", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT);
+    ignoredSettings.warnIfSet(
+        resolution, "exclude-newer", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT);
     ignoredSettings.warnIfSet(resolution, "only-binary", IgnoredSettingWarnings.ONLY_BINARY_HINT);
   }
 }

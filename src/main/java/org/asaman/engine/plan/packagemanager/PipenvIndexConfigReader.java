@@ -12,7 +12,8 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the package indexes from a Pipfile's `[[source]]` tables. The first one is the default for
 /// packages that do not specify an index.
-public record PipenvIndexConfigReader(PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
+public record PipenvIndexConfigReader(
+    PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
   public List<ConfiguredPackageIndex> read() {
     List<ConfiguredPackageIndex> sources = new ArrayList<>();
     PackageManagerConfigReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
@@ -28,17 +29,21 @@ public record PipenvIndexConfigReader(PackageManagerConfigReader settings, Suppl
             String url = settings.expandVariables(entry.string("url"));
             Optional<IndexUrl> index =
                 Optional.of(
-                        PackageManagerConfigReader.parseIndexUrl(url, settings.folder(), file.file()))
+                        PackageManagerConfigReader.parseIndexUrl(
+                            url, settings.folder(), file.file()))
                     .flatMap(indexUrl ->
                         indexUrl.equalsIgnoringCredentials(publicIndex.get())
                             ? mirror()
                             : Optional.of(indexUrl));
             sources.add(
-                new ConfiguredPackageIndex(name, index, sources.isEmpty() ? Role.MAIN : secondaryRole)
+                new ConfiguredPackageIndex(
+                        name, index, sources.isEmpty() ? Role.MAIN : secondaryRole)
                     .withPinnedPackages(settings.findPinnedPackages(groups, "index", name)));
           }
         });
-    return sources.isEmpty() ? List.of(new ConfiguredPackageIndex("pypi", mirror(), Role.MAIN)) : sources;
+    return sources.isEmpty()
+        ? List.of(new ConfiguredPackageIndex("pypi", mirror(), Role.MAIN))
+        : sources;
   }
 
   private Optional<IndexUrl> mirror() {

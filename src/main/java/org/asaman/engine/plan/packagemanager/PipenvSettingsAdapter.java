@@ -29,10 +29,13 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
   }
 
   @Override
-  public void warnAboutIgnoredSettings(PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
+  public void warnAboutIgnoredSettings(
+      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
     PackageManagerConfigReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
         .ifPresent(file ->
             ignoredSettings.warnIfSet(
-                file.tableAt("pipenv"), "cool-down-period", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT));
+                file.tableAt("pipenv"),
+                "cool-down-period",
+                IgnoredSettingWarnings.EXCLUDE_NEWER_HINT));
   }
 }

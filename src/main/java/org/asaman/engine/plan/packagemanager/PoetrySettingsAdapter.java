@@ -24,7 +24,8 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
   }
 
   @Override
-  public void warnAboutIgnoredSettings(PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
+  public void warnAboutIgnoredSettings(
+      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
     ignoredSettings.warnIfSet(
         PackageManagerConfigReader.readToolTable(settings.folder(), "poetry"),
         "build-constraints",

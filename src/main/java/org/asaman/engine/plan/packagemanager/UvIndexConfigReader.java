@@ -21,7 +21,9 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
 /// @param script the inline `[tool.uv]` table, if the lock belongs to a script
 public record UvIndexConfigReader(
-    PackageManagerConfigReader settings, boolean includePipTables, Optional<TomlTableReader> script) {
+    PackageManagerConfigReader settings,
+    boolean includePipTables,
+    Optional<TomlTableReader> script) {
   /// Returns a reader for the indexes that `uv sync` uses for a project or script.
   public static UvIndexConfigReader forSync(
       PackageManagerConfigReader settings, Optional<TomlTableReader> script) {

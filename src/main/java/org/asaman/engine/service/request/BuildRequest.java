@@ -92,7 +92,8 @@ public record BuildRequest(
   /// Returns a copy with `--python` and `--platform` set to the versions and platforms of
   /// `targets`.
   public BuildRequest withTargets(List<PythonBuildTarget> targets) {
-    List<LinuxTargetPlatform> platforms = targets.stream().map(PythonBuildTarget::platform).distinct().toList();
+    List<LinuxTargetPlatform> platforms =
+        targets.stream().map(PythonBuildTarget::platform).distinct().toList();
     return withRequirementsAndSettings(
             requirements,
             settings.withCutoffAndToolchain(

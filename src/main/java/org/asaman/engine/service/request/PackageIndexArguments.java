@@ -96,7 +96,8 @@ public record PackageIndexArguments(
         () -> IndexUrl.of(url), "an index cannot be used: ", "name a URL of a simple index");
   }
 
-  private static List<ConfiguredPackageIndex> credentialsOnly(List<ConfiguredPackageIndex> indexes) {
+  private static List<ConfiguredPackageIndex> credentialsOnly(
+      List<ConfiguredPackageIndex> indexes) {
     return indexes.stream().map(ConfiguredPackageIndex::credentialsOnly).toList();
   }
 }

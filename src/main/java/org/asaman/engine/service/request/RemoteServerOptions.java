@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
+import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.ProjectConfig;
@@ -41,7 +41,8 @@ public record RemoteServerOptions(
   public static final int DEFAULT_JOBS = 16;
 
   public static final RemoteServerOptions NONE =
-      new RemoteServerOptions(List.of(), Optional.empty(), RemoteExecutionConfig.NONE, RemoteExecutionConfig.NONE);
+      new RemoteServerOptions(
+          List.of(), Optional.empty(), RemoteExecutionConfig.NONE, RemoteExecutionConfig.NONE);
 
   private static final int MAX_JOBS = 10_000;
 
@@ -199,7 +200,8 @@ public record RemoteServerOptions(
                 "the property " + name + " is one that asaman sets",
                 "leave it out"));
     Optional<Path> caCertificates = commandLine.caCertificates().or(baseConfig::caCertificates);
-    Optional<Path> clientCertificate = commandLine.clientCertificate().or(baseConfig::clientCertificate);
+    Optional<Path> clientCertificate =
+        commandLine.clientCertificate().or(baseConfig::clientCertificate);
     Optional<Path> clientKey = commandLine.clientKey().or(baseConfig::clientKey);
     Stream.of(caCertificates, clientCertificate, clientKey)
         .flatMap(Optional::stream)

@@ -19,7 +19,8 @@ import org.asaman.formats.requirements.PortablePath;
 /// credentials.
 ///
 /// @param detached if true, `HEAD` is detached to hide the current branch
-record SandboxGitDirectoryWriter(GitWorkTree workTree, CheckoutSnapshot snapshot, boolean detached) {
+record SandboxGitDirectoryWriter(
+    GitWorkTree workTree, CheckoutSnapshot snapshot, boolean detached) {
 
   static final int MAX_TEXT_BYTES = 1 << 20;
 

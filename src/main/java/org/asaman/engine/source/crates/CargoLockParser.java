@@ -53,6 +53,7 @@ final class CargoLockParser {
                 entry.error(
                     "name", "the crate " + name + " " + version + " has no checksum", HINT));
     return ExceptionTranslator.parse(
-        () -> new RegistryCrate(name, version, checksum), reason -> entry.error("name", reason, HINT));
+        () -> new RegistryCrate(name, version, checksum),
+        reason -> entry.error("name", reason, HINT));
   }
 }

@@ -73,7 +73,8 @@ record CrateFetcher(
       throws InterruptedException {
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addDirectory(
-        WORK_DIRECTORY + "/input", new CargoWorkspaceSanitizer(store).sanitize(subject, sourceTree));
+        WORK_DIRECTORY + "/input",
+        new CargoWorkspaceSanitizer(store).sanitize(subject, sourceTree));
     String script = ClasspathResources.text("engine/crates/fetch.py");
     inputRoot.addFile(WORK_DIRECTORY + "/fetch.py", store.putText(script));
     byte[] request =
@@ -157,7 +158,9 @@ record CrateFetcher(
 
   /// Finds a file such as `itoa-1.0.11.crate` in the result of [#fetch], and returns its digest.
   static Optional<Digest> findOutput(BuildActionResult result, String name) {
-    return result.findOutput(OUTPUT_DIRECTORY + "/" + name).map(BuildActionResult.OutputFile::digest);
+    return result
+        .findOutput(OUTPUT_DIRECTORY + "/" + name)
+        .map(BuildActionResult.OutputFile::digest);
   }
 
   private SortedMap<String, String> baseVariables() {

@@ -87,7 +87,8 @@ public record CrateVendorer(
       }
       locks.forEach((path, content) -> {
         String text = fileReader.read(path, content);
-        crates.addAll(CargoLockParser.parseRegistryCrates(request.displayName() + ": " + path, text));
+        crates.addAll(
+            CargoLockParser.parseRegistryCrates(request.displayName() + ": " + path, text));
         gitCrates.addAll(CargoLockParser.parseGitCrates(request.displayName() + ": " + path, text));
       });
       fetchIfMissing(request, crates, locks.keySet(), generatedLocks);

@@ -129,7 +129,8 @@ record GitCrateVendorer(
     }
 
     try (CachedGitClone repository =
-        new GitCloneCache(store, environment, new GitHostAllowlist(List.of())).open(crate.remote())) {
+        new GitCloneCache(store, environment, new GitHostAllowlist(List.of()))
+            .open(crate.remote())) {
       Digest archive =
           GitCommitArchiver.packCommit(
                   store,

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 /// A Rust crate from a registry, pinned by a `Cargo.lock`.
 ///
 /// @param sha256 the checksum of the `.crate` file, in lower-case hex
-public record RegistryCrate(String name, String version, String sha256) implements Comparable<RegistryCrate> {
+public record RegistryCrate(String name, String version, String sha256)
+    implements Comparable<RegistryCrate> {
   /// Matches a crate's folder name, such as `itoa-1.0.11`. Group 1 is the name, and group 2 is the
   /// version without build metadata.
   public static final String FOLDER_REGEX =

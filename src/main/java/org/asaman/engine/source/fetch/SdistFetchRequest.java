@@ -53,7 +53,8 @@ public sealed interface SdistFetchRequest {
   }
 
   /// Requests a local sdist, either given on the command line or built from a project folder.
-  record LocalFile(Path path, ProjectConfig config, SourcePackage.Kind kind) implements SdistFetchRequest {
+  record LocalFile(Path path, ProjectConfig config, SourcePackage.Kind kind)
+      implements SdistFetchRequest {
     public LocalFile(Path path, ProjectConfig config) {
       this(path, config, SourcePackage.Kind.ARCHIVE);
     }
@@ -75,7 +76,10 @@ public sealed interface SdistFetchRequest {
   /// @param hashes the sdist must match one of these hashes
   /// @param lockedSdist the exact sdist to download, if a lock file names one
   record BuildTool(
-      Release release, List<Hash> hashes, ProjectConfig config, Optional<DistributionFile> lockedSdist)
+      Release release,
+      List<Hash> hashes,
+      ProjectConfig config,
+      Optional<DistributionFile> lockedSdist)
       implements SdistFetchRequest {
     @Override
     public String subject() {

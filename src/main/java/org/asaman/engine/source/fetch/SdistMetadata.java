@@ -1,8 +1,8 @@
 package org.asaman.engine.source.fetch;
 
 import java.util.Optional;
-import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.CargoFilePaths;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 

@@ -20,15 +20,15 @@ import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.source.fetch.SourcePackage.Kind;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
-import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.CargoFilePaths;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -40,8 +40,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Fetches sdists from an index, a URL or a local path into the cache, verifies their hashes and
 /// reads their metadata.
@@ -279,7 +279,8 @@ public record SourceFetcher(
     return SdistFile.of(file.filename(), digest, file);
   }
 
-  private SdistFile fetchFromIndex(ProjectName name, VersionSpecifierSet versions, List<Hash> hashes) {
+  private SdistFile fetchFromIndex(
+      ProjectName name, VersionSpecifierSet versions, List<Hash> hashes) {
     SdistFinder finder = new SdistFinder(index);
     Optional<Version> pinnedVersion = versions.pinnedVersion();
     return pinnedVersion

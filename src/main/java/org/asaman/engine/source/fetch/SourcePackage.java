@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.LockedDistributionVerifier;
-import org.asaman.engine.source.sdist.PyprojectBuildSystem;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.sdist.CargoFilePaths;
+import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
 import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
-import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Hash;
@@ -121,13 +121,15 @@ public record SourcePackage(
   /// Returns what `pinFile` claims about this sdist, for [LockedDistributionVerifier] to validate:
   /// its release, file name and hash. The download URL is included only if `pinFile` is a lock
   /// file.
-  public LockedDistributionVerifier.Pin toPin(PinnedBuildInputsFile pinFile, DistributionFile file) {
+  public LockedDistributionVerifier.Pin toPin(
+      PinnedBuildInputsFile pinFile, DistributionFile file) {
     return new LockedDistributionVerifier.Pin(
         pinFile,
         release(),
         file.filename(),
         sdist.digest(),
-        Optional.of(file.url()).filter(_ -> pinFile.kind() != PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE));
+        Optional.of(file.url())
+            .filter(_ -> pinFile.kind() != PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE));
   }
 
   /// Returns the configured environment variables for the build. asaman's settings override those
@@ -256,6 +258,8 @@ public record SourcePackage(
   /// Returns a copy with asaman's built-in settings for this package added. They never apply to the
   /// user's local project, which is returned unchanged.
   public SourcePackage withDefaults(BuiltInPackageSettings defaults) {
-    return isLocalProject() ? this : with(defaults.mergeWithUserConfig(config, installer, release()));
+    return isLocalProject()
+        ? this
+        : with(defaults.mergeWithUserConfig(config, installer, release()));
   }
 }

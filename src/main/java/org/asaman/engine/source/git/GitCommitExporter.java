@@ -32,7 +32,10 @@ final class GitCommitExporter {
   private long bytesWritten;
 
   GitCommitExporter(
-      GitCommitTree tree, Function<Entry, CachedGitClone> cloneForEntry, Path target, long maxBytes) {
+      GitCommitTree tree,
+      Function<Entry, CachedGitClone> cloneForEntry,
+      Path target,
+      long maxBytes) {
     this.tree = tree;
     this.cloneForEntry = cloneForEntry;
     this.target = target;

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// A [GitCommitTree] that loads folders on demand, so that memory use does not grow with the size of
-/// the repository.
+/// A [GitCommitTree] that loads folders on demand, so that memory use does not grow with the size
+/// of the repository.
 final class LazyGitCommitTree implements GitCommitTree {
   private static final int MAX_ENTRIES = 2_000_000;
   private static final int MAX_PATH_LENGTH = 1024;

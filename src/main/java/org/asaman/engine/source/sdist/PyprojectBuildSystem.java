@@ -119,7 +119,8 @@ public record PyprojectBuildSystem(
       if (!backendPath.isEmpty()) {
         throw table.error("backend-path", "backend-path needs a build-backend", "");
       }
-      return new PyprojectBuildSystem(requires, LEGACY.backend(), List.of(), /* canonical= */ false);
+      return new PyprojectBuildSystem(
+          requires, LEGACY.backend(), List.of(), /* canonical= */ false);
     }
     String backend = parseBackend(table, "build-backend");
     return backend.equals(ASAMAN_BACKEND) && backendPath.isEmpty()
@@ -132,7 +133,8 @@ public record PyprojectBuildSystem(
   ///
   /// The wrapper only normalizes the wheel, which asaman does anyway. Skipping it avoids installing
   /// asaman into the build environment.
-  private static PyprojectBuildSystem parseWrappedBackend(List<String> requires, TomlTableReader toml) {
+  private static PyprojectBuildSystem parseWrappedBackend(
+      List<String> requires, TomlTableReader toml) {
     TomlTableReader settings =
         toml.optionalTable("tool")
             .flatMap(tool -> tool.optionalTable("asaman"))

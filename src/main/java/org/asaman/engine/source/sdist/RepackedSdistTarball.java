@@ -36,7 +36,8 @@ public record RepackedSdistTarball(SourceTree files, Digest tar) {
   ///
   /// Returns empty if the sdist is too large, or contains a hard link, a `Cargo.toml` or a
   /// symlinked metadata file. The caller must then cache each file separately.
-  public static Optional<RepackedSdistTarball> repack(String fileName, Digest sdist, CacheStore store) {
+  public static Optional<RepackedSdistTarball> repack(
+      String fileName, Digest sdist, CacheStore store) {
     List<SourceTree> treeHolder = new ArrayList<>();
     try {
       Digest tar =

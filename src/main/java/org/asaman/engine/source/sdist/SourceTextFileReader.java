@@ -18,7 +18,8 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// @param pathFilter is called for every file, and selects the ones to read
 /// @param consumer receives the path and the first MiB of each selected file
-public record SourceTextFileReader(Predicate<String> pathFilter, BiConsumer<String, String> consumer)
+public record SourceTextFileReader(
+    Predicate<String> pathFilter, BiConsumer<String, String> consumer)
     implements ArchiveMemberSink {
   private static final int MAX_FILE_BYTES = 1 << 20;
 

@@ -43,7 +43,8 @@ public record CondaRequirement(Kind kind, String requirement) {
 
   /// Returns what to request from the solver for `platform`. For example, a cross-build requests
   /// `cmake` only for the build machine, and `libffi` only for the target.
-  Stream<CondaRequirement> forPlatform(LinuxTargetPlatform platform, PlatformBuildStrategy strategy) {
+  Stream<CondaRequirement> forPlatform(
+      LinuxTargetPlatform platform, PlatformBuildStrategy strategy) {
     return strategy.translateRequirement(platform, requirement, isTool()).map(kind::of);
   }
 

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CacheStore;
@@ -60,7 +60,8 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
   }
 
   private static String readResource(ToolchainSpec spec, String name) {
-    return spec.buildStrategy().adaptRootfsFile(name, ClasspathResources.text("engine/toolchain/" + name));
+    return spec.buildStrategy()
+        .adaptRootfsFile(name, ClasspathResources.text("engine/toolchain/" + name));
   }
 
   /// Builds the Merkle tree of the rootfs, and returns its digest.
@@ -119,7 +120,8 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     for (String path : treeStore.listFiles(usr, "lib/gcc")) {
       boolean forTarget =
-          spec.platform() == LinuxTargetPlatform.BUILD_HOST || path.startsWith(spec.platform().machine());
+          spec.platform() == LinuxTargetPlatform.BUILD_HOST
+              || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
         String specs =
             fileLocator.readText(treeStore.findFile(usr, "lib/gcc/" + path).orElseThrow());

@@ -28,8 +28,8 @@ import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
-import org.asaman.engine.host.concurrent.KeyedLocks;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.KeyedLocks;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
@@ -54,8 +54,10 @@ public final class CondaToolchainProvider {
   private final CondaPackageDownloader downloader;
   private final KeyedLocks<Digest> queryLocks = new KeyedLocks<>();
   private final Supplier<Optional<Instant>> cutoff;
-  private final ComputeOnceMap<PinnedToolchain, InstalledToolchain> installedToolchains = new ComputeOnceMap<>();
-  private final ComputeOnceMap<PinnedToolchain, RootfsDirectory> rootfsDirectories = new ComputeOnceMap<>();
+  private final ComputeOnceMap<PinnedToolchain, InstalledToolchain> installedToolchains =
+      new ComputeOnceMap<>();
+  private final ComputeOnceMap<PinnedToolchain, RootfsDirectory> rootfsDirectories =
+      new ComputeOnceMap<>();
 
   /// Creates a provider, or throws if this machine is not x86-64 Linux.
   ///
@@ -277,7 +279,8 @@ public final class CondaToolchainProvider {
     return solution;
   }
 
-  private static Stream<String> compilerRequirements(ToolchainSpec spec, LinuxTargetPlatform platform) {
+  private static Stream<String> compilerRequirements(
+      ToolchainSpec spec, LinuxTargetPlatform platform) {
     return Stream.of(
             ToolchainSpec.Component.GCC,
             ToolchainSpec.Component.BINUTILS,
@@ -304,7 +307,8 @@ public final class CondaToolchainProvider {
 
   /// Returns the conda requirements that every build has, such as Python and bash. Hermetic builds
   /// also get the virtual package `__glibc`, which tells the solver their glibc version.
-  private static Stream<String> sharedRequirements(ToolchainSpec spec, LinuxTargetPlatform platform) {
+  private static Stream<String> sharedRequirements(
+      ToolchainSpec spec, LinuxTargetPlatform platform) {
     List<String> requirements = new ArrayList<>(spec.sharedRequirements());
     if (spec.isHermetic()) {
       requirements.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
@@ -461,7 +465,8 @@ public final class CondaToolchainProvider {
         List::isEmpty);
   }
 
-  private static Stream<String> pinArguments(PinnedToolchain toolchain, LinuxTargetPlatform platform) {
+  private static Stream<String> pinArguments(
+      PinnedToolchain toolchain, LinuxTargetPlatform platform) {
     return toolchain.packagesFor(platform).stream().map(pin -> "pin " + pin.exactRequirement());
   }
 

@@ -37,7 +37,8 @@ public enum HermeticBuildRules {
   public static final HermeticBuildRules NEWEST = THIRD;
 
   @SuppressWarnings("ImmutableEnumChecker") // only lazily loaded, never modified
-  private final Map<LinuxTargetPlatform, Supplier<BuiltInPackageSettings>> defaults = new EnumMap<>(LinuxTargetPlatform.class);
+  private final Map<LinuxTargetPlatform, Supplier<BuiltInPackageSettings>> defaults =
+      new EnumMap<>(LinuxTargetPlatform.class);
 
   HermeticBuildRules(String... defaultsFiles) {
     for (LinuxTargetPlatform platform : LinuxTargetPlatform.values()) {

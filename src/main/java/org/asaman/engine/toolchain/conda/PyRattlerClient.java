@@ -23,8 +23,8 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.RequestResponseProcessPool;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.LoopbackServer;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -299,7 +299,8 @@ public final class PyRattlerClient {
         .findFirst()
         .or(() ->
             PythonInterpreter.launcher()
-                .filter(launcher -> canRunClient(PythonInterpreter.probe(launcher.toString(), Map.of()))))
+                .filter(launcher ->
+                    canRunClient(PythonInterpreter.probe(launcher.toString(), Map.of()))))
         .orElseThrow(() ->
             new AsamanException(
                 new Problem.BadTool(

@@ -1,8 +1,8 @@
 package org.asaman.engine.toolchain.conda;
 
 import java.util.List;
-import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -17,7 +17,10 @@ record ToolchainFolderAssembler(CacheStore store) {
 
   static final String TARGET_TRIPLE = LinuxTargetPlatform.BUILD_HOST.triple("conda");
   private static final List<String> PROGRAM_PREFIXES =
-      List.of("", LinuxTargetPlatform.BUILD_HOST.multiarch() + "-", LinuxTargetPlatform.BUILD_HOST.triple("pc") + "-");
+      List.of(
+          "",
+          LinuxTargetPlatform.BUILD_HOST.multiarch() + "-",
+          LinuxTargetPlatform.BUILD_HOST.triple("pc") + "-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
   private static final List<String> RUST_PROGRAMS = List.of("cargo", "rustc", "rustdoc");
 
@@ -49,9 +52,14 @@ record ToolchainFolderAssembler(CacheStore store) {
     // Add stub headers to GCC's sysroot that include Debian's file.
     for (int minor = 8; minor < 30; minor++) {
       String header =
-          "/usr/include/" + LinuxTargetPlatform.BUILD_HOST.multiarch() + "/python3." + minor + "/pyconfig.h";
+          "/usr/include/"
+              + LinuxTargetPlatform.BUILD_HOST.multiarch()
+              + "/python3."
+              + minor
+              + "/pyconfig.h";
       overlay.addFile(
-          LinuxTargetPlatform.BUILD_HOST.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
+          LinuxTargetPlatform.BUILD_HOST.sysroot() + header,
+          store.putText("#include \"" + header + "\"\n"));
     }
     return treeStore.merge(mergedTree, overlay.store(store));
   }

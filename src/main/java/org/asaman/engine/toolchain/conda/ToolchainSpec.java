@@ -79,7 +79,8 @@ public record ToolchainSpec(
       throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
     }
     versions.forEach((component, version) -> {
-      if (!isVersion(component == Component.PYTHON ? PythonVersionName.of(version).version() : version)) {
+      if (!isVersion(
+          component == Component.PYTHON ? PythonVersionName.of(version).version() : version)) {
         throw new IllegalArgumentException(
             "'"
                 + version
@@ -108,7 +109,10 @@ public record ToolchainSpec(
     if (platforms.matches()) {
       if (!platforms.group(3).equals(LinuxTargetPlatform.BUILD_HOST.toString())) {
         throw new IllegalArgumentException(
-            "this asaman builds on " + LinuxTargetPlatform.BUILD_HOST + ", not on " + platforms.group(3));
+            "this asaman builds on "
+                + LinuxTargetPlatform.BUILD_HOST
+                + ", not on "
+                + platforms.group(3));
       }
       return parse(platforms.group(1)).with(LinuxTargetPlatform.parse(platforms.group(2)));
     }
@@ -215,8 +219,7 @@ public record ToolchainSpec(
   /// Returns true if `name` is a program that every build gets, such as `python` or `bash`.
   public boolean isBaseProgram(ProjectName name) {
     return Stream.concat(
-            baseComponents().stream().map(component -> component.packageName),
-            BASE_TOOLS.stream())
+            baseComponents().stream().map(component -> component.packageName), BASE_TOOLS.stream())
         .map(ProjectName::normalize)
         .anyMatch(name.value()::equals);
   }

@@ -30,7 +30,8 @@ record CrossBuildRequirements(List<String> forBuildHost, List<String> forTarget)
       // `disguise.c`, which makes the machine report itself as Arm.
       case "gxx_impl_PLATFORM" ->
           buildHostOnly(
-              crossName + widenToMajorVersion(constraint), "gcc_impl" + buildHostSuffix + constraint);
+              crossName + widenToMajorVersion(constraint),
+              "gcc_impl" + buildHostSuffix + constraint);
       case "binutils_impl_PLATFORM" -> buildHostOnly(crossName + constraint);
       case "gfortran_impl_PLATFORM" ->
           new CrossBuildRequirements(List.of(crossName), List.of("libgfortran5"));

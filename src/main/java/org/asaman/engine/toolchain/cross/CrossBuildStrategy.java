@@ -41,7 +41,8 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
   @Override
   public String adaptRootfsFile(String name, String text) {
     return switch (name) {
-      case "sitecustomize.py" -> text + "\n\n" + CrossBuildRootfsAssembler.readResource("disguise.py");
+      case "sitecustomize.py" ->
+          text + "\n\n" + CrossBuildRootfsAssembler.readResource("disguise.py");
       case "hardening.specs" -> text + CrossBuildRootfsAssembler.readResource("processor.specs");
       case "rustc.sh" -> text.replace("x86-64-v2", "generic");
       default -> text;
@@ -62,7 +63,8 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
 
   @Override
   public List<String> wrapCommand(List<String> command) {
-    return Stream.concat(Stream.of("/usr/" + CrossBuildRootfsAssembler.DISGUISE_SCRIPT), command.stream())
+    return Stream.concat(
+            Stream.of("/usr/" + CrossBuildRootfsAssembler.DISGUISE_SCRIPT), command.stream())
         .toList();
   }
 

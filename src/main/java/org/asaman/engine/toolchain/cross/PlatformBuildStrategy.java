@@ -45,7 +45,8 @@ public interface PlatformBuildStrategy {
   }
 
   /// Like [#translateRequirement], for a program that runs during the build.
-  default Stream<String> translateToolRequirement(LinuxTargetPlatform packagePlatform, String requirement) {
+  default Stream<String> translateToolRequirement(
+      LinuxTargetPlatform packagePlatform, String requirement) {
     return translateRequirement(packagePlatform, requirement, /* isTool= */ true);
   }
 

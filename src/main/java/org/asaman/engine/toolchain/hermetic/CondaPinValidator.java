@@ -49,7 +49,10 @@ public final class CondaPinValidator {
   ///
   /// @param toolchain all conda packages of the build, including Python and the base tools
   public synchronized void validate(
-      PinnedBuildInputsFile pinFile, SourcePackage source, PinnedToolchain toolchain, ProgressListener listener) {
+      PinnedBuildInputsFile pinFile,
+      SourcePackage source,
+      PinnedToolchain toolchain,
+      ProgressListener listener) {
     NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
     for (String name : source.pins().switches()) {
       if (!scanner.findSpeedupFlags().contains(name)) {
@@ -110,7 +113,9 @@ public final class CondaPinValidator {
   /// When verifying wheels, also checks the Python and compiler versions. Ordinary builds skip
   /// that, to avoid waiting here for those downloads.
   private void checkVersionConstraints(
-      PinnedBuildInputsFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain) {
+      PinnedBuildInputsFile pinFile,
+      CondaRequirementCollector collector,
+      PinnedToolchain toolchain) {
     ToolchainSpec spec = toolchain.spec();
     List<CondaRequirement> constraints =
         new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
@@ -151,7 +156,8 @@ public final class CondaPinValidator {
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(
-                pinFile.kind() == PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE && toolchain.spec().isHermetic()
+                pinFile.kind() == PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE
+                        && toolchain.spec().isHermetic()
                     ? List.of("git")
                     : collector.gitRequirements()));
     List<CondaPackage> unneededPackages =

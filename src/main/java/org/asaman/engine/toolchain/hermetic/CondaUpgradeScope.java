@@ -19,7 +19,9 @@ import org.asaman.formats.sbom.NativeLibraryProject;
 /// @param sharedToolchain the conda packages that every build gets. These stay unchanged; an
 ///   affected build gets its own newer copy
 public record CondaUpgradeScope(
-    Set<ProjectName> names, BundledLibraryFinder bundledLibraries, PinnedToolchain sharedToolchain) {
+    Set<ProjectName> names,
+    BundledLibraryFinder bundledLibraries,
+    PinnedToolchain sharedToolchain) {
   /// Returns true if the upgrade may change this package's conda pins. If its wheel is not built
   /// yet, assumes that the wheel bundles every pinned library.
   public boolean mayChange(LockedPackage lockedPackage) {

@@ -18,8 +18,8 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
-import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
+import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
@@ -75,7 +75,8 @@ public record MesonWrapFetcher(
 
   /// Downloads the Meson subproject archives that `pinFile` lists. Throws unless a `.wrap` file in
   /// the source declares the same name and hash.
-  public SourcePackage fetchPinned(PinnedBuildInputsFile pinFile, List<MesonWrapArchive> pinnedWraps) {
+  public SourcePackage fetchPinned(
+      PinnedBuildInputsFile pinFile, List<MesonWrapArchive> pinnedWraps) {
     List<Download> downloads =
         pinnedWraps.isEmpty() ? List.of() : findDownloads(/* includeVendored= */ true);
     for (MesonWrapArchive wrap : pinnedWraps) {

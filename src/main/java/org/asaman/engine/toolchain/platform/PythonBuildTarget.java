@@ -15,13 +15,16 @@ public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
   /// An unknown platform, such as macOS, is treated as linux-x86_64. That is harmless: a lock file
   /// created there covers a single platform, so there is nothing to tell apart.
   public static PythonBuildTarget of(String python, String platform) {
-    return new PythonBuildTarget(python, LinuxTargetPlatform.find(platform).orElse(LinuxTargetPlatform.BUILD_HOST));
+    return new PythonBuildTarget(
+        python, LinuxTargetPlatform.find(platform).orElse(LinuxTargetPlatform.BUILD_HOST));
   }
 
   /// Returns true if both targets have the same environment marker values, as 3.14 and 3.14t do.
   public boolean hasSameMarkersAs(PythonBuildTarget other) {
     return platform == other.platform
-        && PythonVersionName.of(python).version().equals(PythonVersionName.of(other.python).version());
+        && PythonVersionName.of(python)
+            .version()
+            .equals(PythonVersionName.of(other.python).version());
   }
 
   /// Returns true if the `only-binary` entry applies to this Python version and platform.

@@ -10,7 +10,8 @@ import org.asaman.engine.host.process.ProcessExecutionContext;
 import tools.jackson.databind.JsonNode;
 
 /// Parses the JSON that asaman's `describe.py` script prints about a Python interpreter.
-record InterpreterInfoParser(JsonNode info, ProcessExecutionContext context, HostFileCache fileCache) {
+record InterpreterInfoParser(
+    JsonNode info, ProcessExecutionContext context, HostFileCache fileCache) {
 
   /// Validates and converts the JSON description of an interpreter. The JSON is untrusted, because
   /// the interpreter may come from a container image.

@@ -64,7 +64,8 @@ public record PythonInterpreter(
       ProcessExecutionContext context,
       HostFileCache fileCache) {
     String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
-    return new PythonInterpreterInspector(program, environment, context, PythonSharedLibraryPath.NONE)
+    return new PythonInterpreterInspector(
+            program, environment, context, PythonSharedLibraryPath.NONE)
         .run(fileCache);
   }
 
@@ -148,7 +149,8 @@ public record PythonInterpreter(
 
   /// Returns one line per installed package, sorted, with its name, version and `RECORD` digest.
   public String listInstalledPackages(Map<String, String> environment) {
-    return new PythonInterpreterInspector(executable.toString(), environment, context, libraryPath())
+    return new PythonInterpreterInspector(
+            executable.toString(), environment, context, libraryPath())
         .listInstalledPackages();
   }
 

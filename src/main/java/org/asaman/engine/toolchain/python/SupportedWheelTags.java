@@ -45,7 +45,8 @@ public record SupportedWheelTags(
   }
 
   /// Returns the wheel tags of a CPython version on Linux. That version need not be installed.
-  public static SupportedWheelTags ofCPython(PythonVersionName python, String platform, String glibc) {
+  public static SupportedWheelTags ofCPython(
+      PythonVersionName python, String platform, String glibc) {
     return new SupportedWheelTags("cpython", "", platform, "glibc " + glibc, Map.of(), Map.of())
         .withPython(python);
   }

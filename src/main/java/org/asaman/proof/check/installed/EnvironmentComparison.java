@@ -54,7 +54,10 @@ public final class EnvironmentComparison {
   ///
   /// @param python compiles modules, to compare their bytecode
   public EnvironmentComparison(
-      VirtualEnvironment environment, Expected expected, BasePython base, PythonInterpreter python) {
+      VirtualEnvironment environment,
+      Expected expected,
+      BasePython base,
+      PythonInterpreter python) {
     this.environment = environment;
     this.files = environment.files();
     this.base = base;

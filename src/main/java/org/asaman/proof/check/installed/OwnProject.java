@@ -11,9 +11,9 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Declared;
 import org.asaman.proof.project.Project;
@@ -25,7 +25,8 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   /// The installer's note only says where to look. The user's files must confirm both the folder
   /// and the name.
   static List<OwnProject> in(VirtualEnvironment environment) {
-    FirstPartyProjectDetector local = new FirstPartyProjectDetector(Path.of(""), environment.root().normalize());
+    FirstPartyProjectDetector local =
+        new FirstPartyProjectDetector(Path.of(""), environment.root().normalize());
     Supplier<Optional<LockedPackages>> lock = new Lazy<>(() -> LockedPackages.of(environment));
     return environment.packages().stream()
         .flatMap(installed -> of(installed, local, lock).stream())
@@ -34,7 +35,9 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   }
 
   private static Optional<OwnProject> of(
-      InstalledPackage installed, FirstPartyProjectDetector local, Supplier<Optional<LockedPackages>> lock) {
+      InstalledPackage installed,
+      FirstPartyProjectDetector local,
+      Supplier<Optional<LockedPackages>> lock) {
     ProjectName name = installed.release().name();
     Optional<UrlOrPathRequirement> origin = installed.origin();
     boolean editable = origin.filter(UrlOrPathRequirement::editable).isPresent();

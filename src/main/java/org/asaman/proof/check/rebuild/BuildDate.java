@@ -26,7 +26,10 @@ record BuildDate(Instant moment, Basis basis) {
   /// Without a stated time: after its source was published, and a day after the newest file in
   /// either archive.
   static BuildDate of(
-      Optional<Instant> stated, WheelFacts wheel, DistributionFile sdist, SdistFileListing listing) {
+      Optional<Instant> stated,
+      WheelFacts wheel,
+      DistributionFile sdist,
+      SdistFileListing listing) {
     if (stated.isPresent()) {
       return new BuildDate(stated.get(), Basis.STATED);
     }

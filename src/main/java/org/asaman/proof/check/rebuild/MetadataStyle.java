@@ -27,7 +27,8 @@ enum MetadataStyle {
 
   /// Empty if nothing points to other tools than the default ones.
   static Optional<MetadataStyle> of(Generator generator, String metadata, Set<String> paths) {
-    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
+    PackageMetadataHeaders headers =
+        PackageMetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
     if (generator.usesInstalledWheel()) {
       List<String> requires = headers.values("Requires-Dist");
       if (requires.stream().anyMatch(text -> text.matches("[^ ;]++ \\(.*"))) {

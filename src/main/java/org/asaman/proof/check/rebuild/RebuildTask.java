@@ -25,8 +25,8 @@ record RebuildTask(
         .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
   }
 
-  PublishedWheelRebuilder.RebuiltWheel build(PublishedWheelRebuilder builds, Original.ByRecipe stated)
-      throws InterruptedException {
+  PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder builds, Original.ByRecipe stated) throws InterruptedException {
     new RecipeLimits(source, listing, judge.hosted()).require(stated, builds);
     return stated
         .recipe()

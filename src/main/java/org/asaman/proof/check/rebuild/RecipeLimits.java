@@ -21,9 +21,11 @@ import org.asaman.proof.recipe.Recipe;
 /// A recipe may be a stranger's. So it may only choose what the search for a recipe could have
 /// chosen for that source.
 record RecipeLimits(SourcePackage source, SdistFileListing listing, HostedWheel wheel) {
-  void require(Original.ByRecipe stated, PublishedWheelRebuilder builds) throws InterruptedException {
+  void require(Original.ByRecipe stated, PublishedWheelRebuilder builds)
+      throws InterruptedException {
     Recipe recipe = stated.recipe();
-    PinnedBuildInputsFile file = new PinnedBuildInputsFile(stated.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
+    PinnedBuildInputsFile file =
+        new PinnedBuildInputsFile(stated.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
     NativeDependencyScanner needs = new NativeDependencyScanner(source, builds.store());
     Optional<HermeticBuild> own =
         needs

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.CachedGitClone;
-import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCommit;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
@@ -21,7 +21,11 @@ import org.asaman.proof.check.repository.ReleaseTags.Prefix;
 
 /// Finds the commits that a release may come from, and a branch that holds them.
 record CommitSearch(
-    CachedGitClone copy, GitRefs refs, ReleaseTags tags, Overlap overlap, Optional<Instant> uploaded) {
+    CachedGitClone copy,
+    GitRefs refs,
+    ReleaseTags tags,
+    Overlap overlap,
+    Optional<Instant> uploaded) {
   /// How many commits before the upload are searched: first on the main branch, then on all.
   private static final int NEAR = 100;
 

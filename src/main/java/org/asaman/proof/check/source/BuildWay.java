@@ -20,8 +20,10 @@ import org.asaman.proof.recipe.ToolVersions;
 /// How a source is built: by the recipe of a rebuild, or else as an installer does it.
 ///
 /// @param tools the versions of its build tools
-record BuildWay(ToolSelection.Resolved tools, PublishedWheelRebuilder builds, Optional<Recipe> recipe) {
-  private static final SdistFileListing PLAIN_FILES = new SdistFileListing(new TreeMap<>(), Set.of());
+record BuildWay(
+    ToolSelection.Resolved tools, PublishedWheelRebuilder builds, Optional<Recipe> recipe) {
+  private static final SdistFileListing PLAIN_FILES =
+      new SdistFileListing(new TreeMap<>(), Set.of());
 
   /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
   /// that are older than the Python here may not run on it.

@@ -15,9 +15,9 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitCommitTree;
-import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -56,7 +56,11 @@ public record CommitProof(
     ProjectConfig config) {
   /// Reads a commit while its repository is open.
   public static Supplier<SourcePackage> read(
-      GitCommitTree tree, String folder, Release release, PublishedWheelRebuilder builds, ProjectConfig config) {
+      GitCommitTree tree,
+      String folder,
+      Release release,
+      PublishedWheelRebuilder builds,
+      ProjectConfig config) {
     try {
       SourcePackage source =
           builds.readCommit(tree, release, CommitBuild.settings(config, release, folder));
@@ -221,7 +225,8 @@ public record CommitProof(
         source.with(
             source
                 .installer()
-                .plus(InstallerBuildSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
+                .plus(
+                    InstallerBuildSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
     try (WheelTree second = open(built.way().build(again));
         WheelTree first = open(built.wheel());
         WheelTree released =
@@ -246,7 +251,9 @@ public record CommitProof(
   }
 
   private List<Finding> differences(
-      ReleaseBuild reference, PublishedWheelRebuilder.RebuiltWheel made, Supplier<Project> project) {
+      ReleaseBuild reference,
+      PublishedWheelRebuilder.RebuiltWheel made,
+      Supplier<Project> project) {
     return TwoWheels.compare(reference.name(), reference.wheel(), made, project, store()).stream()
         .filter(one -> !screened.reports(one, project.get().plan()))
         // The rebuild of the published wheel has reported it.

@@ -126,7 +126,8 @@ record CythonRun(
   private Path wrap(Path work) throws IOException {
     Path wrapper = Files.createDirectory(work.resolve("cython"));
     project.commit().export(Files.createDirectory(wrapper.resolve("tree")));
-    Files.writeString(wrapper.resolve(BACKEND), ClasspathResources.text("proof/check/source/" + BACKEND));
+    Files.writeString(
+        wrapper.resolve(BACKEND), ClasspathResources.text("proof/check/source/" + BACKEND));
     Files.writeString(
         wrapper.resolve("pyproject.toml"),
         "[build-system]\nrequires = []\nbuild-backend = 'cython_backend'\nbackend-path = ['.']\n");

@@ -42,7 +42,10 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
   /// Builds again if the cache has lost the rebuilt wheel, or if the compiler may have changed
   /// since.
   static ReleaseBuild ofRebuild(
-      RebuildAttempt attempt, SourcePackage sdist, BuildWay plain, List<PublishedWheelRebuilder> pythons)
+      RebuildAttempt attempt,
+      SourcePackage sdist,
+      BuildWay plain,
+      List<PublishedWheelRebuilder> pythons)
       throws InterruptedException {
     Recipe recipe = attempt.recipe().orElseThrow();
     Rebuilt rebuilt = attempt.rebuilt().orElseThrow();
@@ -66,6 +69,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
   }
 
   private static SdistFileListing listing(SourcePackage source, PublishedWheelRebuilder builds) {
-    return SdistFileListing.read(source.sdist().fileName(), source.sdist().digest(), builds.store());
+    return SdistFileListing.read(
+        source.sdist().fileName(), source.sdist().digest(), builds.store());
   }
 }

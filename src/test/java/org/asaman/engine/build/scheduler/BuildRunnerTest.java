@@ -67,7 +67,8 @@ final class BuildRunnerTest {
     assertThat(outcomes.getLast()).isInstanceOf(PackageBuildOutcome.Wheel.class);
   }
 
-  private List<PackageBuildOutcome> build(ProgressListener listener, String... names) throws Exception {
+  private List<PackageBuildOutcome> build(ProgressListener listener, String... names)
+      throws Exception {
     List<String> lines = new ArrayList<>(List.of("--no-index"));
     for (String name : names) {
       Path sdist = new SdistBuilder(name, "1.0").write(folder);

@@ -23,8 +23,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,14 +143,20 @@ class BuildRequirementResolverTest {
     var first =
         resolver(indexes)
             .resolve(
-                "foo 1.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS);
+                "foo 1.0",
+                requirements("back"),
+                () -> CUTOFF_NOW,
+                RequirementResolverFixture.NO_CONSTRAINTS);
     BuildRequirementResolver resolverWithoutUv =
         RequirementResolverFixture.resolver(
             RequirementResolverFixture.missingUv(store, () -> indexes), InstantSource.fixed(NOW));
 
     assertThat(
             resolverWithoutUv.resolve(
-                "bar 2.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS))
+                "bar 2.0",
+                requirements("back"),
+                () -> CUTOFF_NOW,
+                RequirementResolverFixture.NO_CONSTRAINTS))
         .isEqualTo(first);
 
     writeWheel(findLinks, "back", "1.1");
@@ -191,7 +197,8 @@ class BuildRequirementResolverTest {
                       requirements("back"),
                       () ->
                           List.of(
-                              cutoff("2024-06-01T12:00:01Z", ExcludeNewerCutoff.Reason.UPLOAD_TIME)),
+                              cutoff(
+                                  "2024-06-01T12:00:01Z", ExcludeNewerCutoff.Reason.UPLOAD_TIME)),
                       RequirementResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2.0");
     }
@@ -340,11 +347,15 @@ class BuildRequirementResolverTest {
   void keepsIndexPasswordOutOfErrorsAndCache() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
-      IndexConfiguration indexes = RequirementResolverFixture.indexConfig(index.url("me:hunter2@", "dated"));
+      IndexConfiguration indexes =
+          RequirementResolverFixture.indexConfig(index.url("me:hunter2@", "dated"));
 
       resolver(indexes)
           .resolve(
-              "foo 1.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS);
+              "foo 1.0",
+              requirements("back"),
+              () -> CUTOFF_NOW,
+              RequirementResolverFixture.NO_CONSTRAINTS);
 
       assertThat(index.requests()).anyMatch(request -> request.contains(" Basic "));
       index.close();
@@ -365,7 +376,8 @@ class BuildRequirementResolverTest {
   void rejectsRequirementsThatHaveNoWheelOnIndex() throws IOException {
     Files.createDirectories(findLinks);
     Files.writeString(findLinks.resolve("low-1.0.tar.gz"), "an sdist");
-    BuildRequirementResolver resolver = resolver(RequirementResolverFixture.findLinksConfig(findLinks));
+    BuildRequirementResolver resolver =
+        resolver(RequirementResolverFixture.findLinksConfig(findLinks));
 
     Problem.UnresolvedBuildRequirements missingProblem =
         resolveExpectingFailure(resolver, CUTOFF_NOW, "nowhere");
@@ -425,11 +437,17 @@ class BuildRequirementResolverTest {
       assertThat(
               pinnedReleases(
                   resolver.resolve(
-                      "foo", requirements("back"), () -> cutoffs, RequirementResolverFixture.NO_CONSTRAINTS)))
+                      "foo",
+                      requirements("back"),
+                      () -> cutoffs,
+                      RequirementResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2019.0");
       var resolvedPastCutoff =
           resolver.resolve(
-              "foo", requirements("back>2021"), () -> cutoffs, RequirementResolverFixture.NO_CONSTRAINTS);
+              "foo",
+              requirements("back>2021"),
+              () -> cutoffs,
+              RequirementResolverFixture.NO_CONSTRAINTS);
       assertThat(resolvedPastCutoff.missingUploadTimeWarning().orElseThrow())
           .contains("back 2022.0", "--exclude-newer 2020-01-01");
     }

@@ -64,7 +64,8 @@ class ExcludeNewerCutoffTest {
   void usesPythonReleaseDateWhenSdistIsOlder() {
     assertThat(candidates(OLD, RECENT, "3.11"))
         .containsExactly(
-            new ExcludeNewerCutoff(Instant.parse("2022-10-25T00:00:00Z"), Reason.INTERPRETER_RELEASE),
+            new ExcludeNewerCutoff(
+                Instant.parse("2022-10-25T00:00:00Z"), Reason.INTERPRETER_RELEASE),
             new ExcludeNewerCutoff(RECENT, Reason.NEWEST_IN_FILE));
     assertThat(candidates(OLD, null, "3.8").getFirst().instant()).isEqualTo("2019-10-15T00:00:00Z");
   }
@@ -78,7 +79,8 @@ class ExcludeNewerCutoffTest {
   @Test
   void usesTodayWhenSdistUploadTimeIsUnknown() {
     assertThat(candidates(null, NEWEST, "3.11"))
-        .containsExactly(new ExcludeNewerCutoff(Instant.parse("2030-06-15T00:00:00Z"), Reason.TODAY));
+        .containsExactly(
+            new ExcludeNewerCutoff(Instant.parse("2030-06-15T00:00:00Z"), Reason.TODAY));
   }
 
   @Test

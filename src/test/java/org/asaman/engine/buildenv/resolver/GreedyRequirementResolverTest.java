@@ -17,9 +17,9 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.FakeIndex;
@@ -84,7 +84,8 @@ class GreedyRequirementResolverTest {
               FIRST_UPLOAD_TIME
                   .plusSeconds(random.nextInt(3, 10))
                   .plusNanos(300_000L * random.nextInt(3));
-          Optional<List<PinnedBuildRequirement>> pins = greedyResolver.resolve(requirements, cutoff);
+          Optional<List<PinnedBuildRequirement>> pins =
+              greedyResolver.resolve(requirements, cutoff);
           if (pins.isPresent()) {
             resolvedWithoutUvCount++;
             var expected =
@@ -109,10 +110,15 @@ class GreedyRequirementResolverTest {
       server.add(
           RequirementResolverFixture.writeWheel(folder, "back", "1.0", "Requires-Dist: low<2"),
           FIRST_UPLOAD_TIME.toString());
-      server.add(RequirementResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
-      server.add(RequirementResolverFixture.writeWheel(folder, "low", "2.0"), FIRST_UPLOAD_TIME.toString());
+      server.add(
+          RequirementResolverFixture.writeWheel(folder, "low", "1.0"),
+          FIRST_UPLOAD_TIME.toString());
+      server.add(
+          RequirementResolverFixture.writeWheel(folder, "low", "2.0"),
+          FIRST_UPLOAD_TIME.toString());
       IndexConfiguration indexes = RequirementResolverFixture.indexConfig(server.url("", "dated"));
-      PackageIndexClient index = new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of());
+      PackageIndexClient index =
+          new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of());
       BuildRequirementResolver resolver =
           new BuildRequirementResolver(
               RequirementResolverFixture.missingUv(store, () -> indexes),
@@ -141,21 +147,32 @@ class GreedyRequirementResolverTest {
   @Test
   void fallsBackToUvOnlyForProjectsInFindLinks() throws IOException {
     try (FakeWheelIndex server = new FakeWheelIndex()) {
-      server.add(RequirementResolverFixture.writeWheel(folder, "back", "1.0"), FIRST_UPLOAD_TIME.toString());
-      server.add(RequirementResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
+      server.add(
+          RequirementResolverFixture.writeWheel(folder, "back", "1.0"),
+          FIRST_UPLOAD_TIME.toString());
+      server.add(
+          RequirementResolverFixture.writeWheel(folder, "low", "1.0"),
+          FIRST_UPLOAD_TIME.toString());
       Path findLinks =
           RequirementResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
       IndexOptions options = IndexOptionsFixture.withFindLinks(findLinks.toUri());
       PackageIndexClient index =
           new PackageIndexClient(
               options,
-              () -> RequirementResolverFixture.indexConfig(server.url("", "dated")).withOptions(options),
+              () ->
+                  RequirementResolverFixture.indexConfig(server.url("", "dated"))
+                      .withOptions(options),
               Map.of());
-      GreedyRequirementResolver greedyResolver = new GreedyRequirementResolver(index, store, RequirementResolverFixture.PYTHON);
+      GreedyRequirementResolver greedyResolver =
+          new GreedyRequirementResolver(index, store, RequirementResolverFixture.PYTHON);
 
-      assertThat(greedyResolver.resolve(RequirementResolverFixture.requirements("back"), RequirementResolverFixture.NOW))
+      assertThat(
+              greedyResolver.resolve(
+                  RequirementResolverFixture.requirements("back"), RequirementResolverFixture.NOW))
           .isPresent();
-      assertThat(greedyResolver.resolve(RequirementResolverFixture.requirements("low"), RequirementResolverFixture.NOW))
+      assertThat(
+              greedyResolver.resolve(
+                  RequirementResolverFixture.requirements("low"), RequirementResolverFixture.NOW))
           .isEmpty();
     }
   }

@@ -19,14 +19,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
@@ -35,7 +35,8 @@ import org.asaman.testing.Needed;
 /// Helpers for tests that resolve and install build requirements with the real python3 and uv,
 /// using tiny generated wheels.
 public final class RequirementResolverFixture {
-  public static final PythonInterpreter PYTHON = PythonInterpreter.probe("python3", System.getenv());
+  public static final PythonInterpreter PYTHON =
+      PythonInterpreter.probe("python3", System.getenv());
   public static final Instant NOW = Instant.parse("2030-06-15T13:14:15Z");
   public static final List<ExcludeNewerCutoff> CUTOFF_NOW =
       List.of(new ExcludeNewerCutoff(NOW, ExcludeNewerCutoff.Reason.ASKED));

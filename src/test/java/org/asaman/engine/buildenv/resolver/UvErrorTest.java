@@ -3,9 +3,9 @@ package org.asaman.engine.buildenv.resolver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.Test;

@@ -20,8 +20,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.FakeIndex;
@@ -97,9 +97,11 @@ class UvRunnerTest {
   void sendsNetrcCredentialsOnlyToIndexHost() throws Exception {
     Path netrc = Files.writeString(folder.resolve("n"), "default login me password se%c/r@t");
     byte[] fooWheel =
-        Files.readAllBytes(RequirementResolverFixture.writeWheel(folder.resolve("offered"), "foo", "1.0"));
+        Files.readAllBytes(
+            RequirementResolverFixture.writeWheel(folder.resolve("offered"), "foo", "1.0"));
     byte[] barWheel =
-        Files.readAllBytes(RequirementResolverFixture.writeWheel(folder.resolve("offered"), "bar", "1.0"));
+        Files.readAllBytes(
+            RequirementResolverFixture.writeWheel(folder.resolve("offered"), "bar", "1.0"));
     String externalWheelName = "bar-1.0-py3-none-any.whl";
     Map<String, String> userEnvironment =
         Map.of("PATH", System.getenv("PATH"), "NETRC", netrc.toString(), "HOME", folder.toString());
@@ -121,7 +123,8 @@ class UvRunnerTest {
               store,
               () -> RequirementResolverFixture.indexConfig(index.index().url().toString()),
               userEnvironment);
-      BuildRequirementResolver resolver = RequirementResolverFixture.resolver(uv, InstantSource.system());
+      BuildRequirementResolver resolver =
+          RequirementResolverFixture.resolver(uv, InstantSource.system());
 
       ResolvedBuildRequirements resolved =
           resolver.resolve(
@@ -160,7 +163,8 @@ class UvRunnerTest {
   @Test
   void detectsUvVersion() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      UvRunner uv = UvRunner.of(RequirementResolverFixture.uvBinary(), store, this::configuration, Map.of());
+      UvRunner uv =
+          UvRunner.of(RequirementResolverFixture.uvBinary(), store, this::configuration, Map.of());
 
       assertThat(uv.version()).matches("uv \\d+\\.\\d+\\.\\d+ .*");
     }

@@ -59,7 +59,11 @@ class BuildEnvironmentFactoryTest {
     IndexConfiguration indexes = RequirementResolverFixture.findLinksConfig(findLinks);
     return RequirementResolverFixture.resolver(
             RequirementResolverFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
-        .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS)
+        .resolve(
+            "foo 1.0",
+            requirements("back"),
+            () -> CUTOFF_NOW,
+            RequirementResolverFixture.NO_CONSTRAINTS)
         .pins();
   }
 
@@ -174,7 +178,8 @@ class BuildEnvironmentFactoryTest {
           new BuildEnvironment(
               content,
               List.of(new BuildEnvironment.Entry.File(path, /* executable= */ false, content)));
-      new PythonBytecodeCache(store, PYTHON).writeBytecode(environment, new AppendOnlyDirectory(venv));
+      new PythonBytecodeCache(store, PYTHON)
+          .writeBytecode(environment, new AppendOnlyDirectory(venv));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
   }

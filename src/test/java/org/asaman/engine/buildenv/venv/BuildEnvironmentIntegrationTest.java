@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
@@ -74,7 +74,9 @@ class BuildEnvironmentIntegrationTest {
                   RequirementResolverFixture.NO_CONSTRAINTS);
       first =
           new BuildEnvironmentFactory(uv, PYTHON)
-              .create("foo 1.0", RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins()));
+              .create(
+                  "foo 1.0",
+                  RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins()));
     }
 
     assertThat(resolved.undatedProjects()).isEmpty();
@@ -92,12 +94,16 @@ class BuildEnvironmentIntegrationTest {
       UvRunner uv = RequirementResolverFixture.uv(store, () -> indexes);
       BuildEnvironment second =
           new BuildEnvironmentFactory(uv, PYTHON)
-              .create("bar 1.0", RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins()));
+              .create(
+                  "bar 1.0",
+                  RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins()));
       assertThat(second.entries()).isEqualTo(first.entries());
       assertThat(second.digest()).isEqualTo(first.digest());
-      List<BuildToolWheel> wheels = RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins());
+      List<BuildToolWheel> wheels =
+          RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins());
       assertPackagesAreSharedAndRepaired(
-          new BuildEnvironmentFactory(RequirementResolverFixture.missingUv(store, () -> indexes), PYTHON),
+          new BuildEnvironmentFactory(
+              RequirementResolverFixture.missingUv(store, () -> indexes), PYTHON),
           store,
           wheels);
       assertThat(new BuildToolInstaller(uv, PYTHON).installWithUv("foo 1.0", wheels))
@@ -125,7 +131,8 @@ class BuildEnvironmentIntegrationTest {
 
     assertThat(setuptoolsFolder.resolve("dist.py").toFile().delete()).isTrue();
     BuildEnvironmentFactory nextRunFactory =
-        new BuildEnvironmentFactory(RequirementResolverFixture.missingUv(store, () -> null), PYTHON);
+        new BuildEnvironmentFactory(
+            RequirementResolverFixture.missingUv(store, () -> null), PYTHON);
     assertThat(
             nextRunFactory
                 .materialize("b", fullEnvironment, wheels)

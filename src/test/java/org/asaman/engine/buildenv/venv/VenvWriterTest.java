@@ -20,7 +20,10 @@ final class VenvWriterTest {
   private static final String DUPLICATE_MODULE = SITE_PACKAGES + "/twin.py";
   private static final String VERSION_MODULE = SITE_PACKAGES + "/version.py";
   private static final String SHARED_PYC =
-      SITE_PACKAGES + "/__pycache__/shared." + RequirementResolverFixture.PYTHON.cacheTag() + ".pyc";
+      SITE_PACKAGES
+          + "/__pycache__/shared."
+          + RequirementResolverFixture.PYTHON.cacheTag()
+          + ".pyc";
   private static final String SHARED_SOURCE = "answer = 42";
 
   @TempDir Path folder;
@@ -52,8 +55,7 @@ final class VenvWriterTest {
                 file(SHARED_MODULE, SHARED_SOURCE),
                 file(DUPLICATE_MODULE, SHARED_SOURCE),
                 file(VERSION_MODULE, "v = " + version)));
-    try (VenvFileReader reader =
-        new VenvFileReader(store, SITE_PACKAGES, List.of(), () -> {})) {
+    try (VenvFileReader reader = new VenvFileReader(store, SITE_PACKAGES, List.of(), () -> {})) {
       return venvWriter.materialize(environment, reader).folder();
     }
   }

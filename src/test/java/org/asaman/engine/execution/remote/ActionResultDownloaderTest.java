@@ -48,7 +48,8 @@ final class ActionResultDownloaderTest {
     fakeServer.work = _ -> RemoteServerFixture.resultWithFile(path, wheel);
     assertRejected("an output file that lies nowhere");
     MerkleTreeDirectory directory =
-        new MerkleTreeDirectory(new TreeMap<>(Map.of(path, new MerkleTreeDirectory.Node.File(wheel))));
+        new MerkleTreeDirectory(
+            new TreeMap<>(Map.of(path, new MerkleTreeDirectory.Node.File(wheel))));
     if (!path.equals("out//x") && !path.startsWith("out/")) {
       fakeServer.work = _ -> resultWithDirectory(directory.toBytes());
       assertRejected("an output file that lies nowhere");

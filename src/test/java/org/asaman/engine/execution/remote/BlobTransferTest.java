@@ -174,7 +174,8 @@ final class BlobTransferTest {
     fakeServer.cas.breakReadAfter = 12;
     fakeServer.cas.silent = true;
     ContentAddressableStorageClient cas =
-        new ContentAddressableStorageClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+        new ContentAddressableStorageClient(
+            connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fakeServer.count("Read")).isLessThanOrEqualTo(2);
@@ -184,7 +185,8 @@ final class BlobTransferTest {
   void givesUpOnStalledUploadAfterTwoAttempts() throws Exception {
     fakeServer.cas.silent = true;
     ContentAddressableStorageClient cas =
-        new ContentAddressableStorageClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+        new ContentAddressableStorageClient(
+            connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.upload(List.of(blob(LARGE_BLOB)))))
         .contains("no answer in time");
     assertThat(fakeServer.count("Write")).isLessThanOrEqualTo(2);
@@ -197,7 +199,8 @@ final class BlobTransferTest {
     fakeServer.cas.breakReadAfter = 12;
     fakeServer.cas.silent = true;
     RemoteServerSession server =
-        new RemoteServerSession(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+        new RemoteServerSession(
+            connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.optionalCache(server).get(action)).isEmpty();
     assertThat(fixture.warnings)
         .singleElement()
@@ -408,7 +411,8 @@ final class BlobTransferTest {
 
   private ContentAddressableStorageClient newCasClient() throws InterruptedException {
     RemoteServerSession server = fixture.server();
-    return new ContentAddressableStorageClient(server.connection, server.capabilities, fixture.store);
+    return new ContentAddressableStorageClient(
+        server.connection, server.capabilities, fixture.store);
   }
 
   private void enableZstd() {

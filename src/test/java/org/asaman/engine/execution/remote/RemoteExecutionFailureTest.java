@@ -171,7 +171,8 @@ final class RemoteExecutionFailureTest {
     Digest digest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
     assertThat(
             fixture.expectServerError(() ->
-                new ContentAddressableStorageClient(server.connection, server.capabilities, fixture.store)
+                new ContentAddressableStorageClient(
+                        server.connection, server.capabilities, fixture.store)
                     .download(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(2);
@@ -497,7 +498,8 @@ final class RemoteExecutionFailureTest {
   void reportsExecutionPhasesInOrder() throws Exception {
     List<String> phases = new java.util.ArrayList<>();
     fixture.assertHasWheel(fixture.executor().execute(fixture.action(), phases::add));
-    assertThat(phases).containsExactly("upload", "queue", BuildActionExecutor.BUILD_PHASE, "download");
+    assertThat(phases)
+        .containsExactly("upload", "queue", BuildActionExecutor.BUILD_PHASE, "download");
   }
 
   @ParameterizedTest

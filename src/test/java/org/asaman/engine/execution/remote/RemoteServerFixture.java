@@ -23,8 +23,8 @@ import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
@@ -176,7 +176,8 @@ final class RemoteServerFixture implements AutoCloseable {
     return new RemoteActionCache(server, /* required= */ false, warnings::add);
   }
 
-  RemoteBuildClient connectForExecution(RemoteConnectionOptions options) throws InterruptedException {
+  RemoteBuildClient connectForExecution(RemoteConnectionOptions options)
+      throws InterruptedException {
     return connect(options, /* executesActions= */ true);
   }
 
@@ -199,7 +200,8 @@ final class RemoteServerFixture implements AutoCloseable {
   /// Asserts that the action succeeded and that the sample wheel is intact in the local cache.
   void assertHasWheel(BuildActionResult result) {
     assertThat(result.exitCode()).isZero();
-    Optional<Digest> wheel = result.findOutput(WHEEL_PATH).map(BuildActionResult.OutputFile::digest);
+    Optional<Digest> wheel =
+        result.findOutput(WHEEL_PATH).map(BuildActionResult.OutputFile::digest);
     assertThat(wheel).contains(Digest.of(WHEEL_BYTES));
     assertThat(store.read(wheel.orElseThrow())).isEqualTo(WHEEL_BYTES);
   }

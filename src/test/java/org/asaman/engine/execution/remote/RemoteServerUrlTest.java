@@ -17,8 +17,7 @@ final class RemoteServerUrlTest {
     "grpc://[::1]:80, false, [::1], 80, ''",
     "grpc://127.0.0.1:65535/, false, 127.0.0.1, 65535, ''"
   })
-  void parsesValidUrl(
-      String text, boolean tls, String host, int port, String instance) {
+  void parsesValidUrl(String text, boolean tls, String host, int port, String instance) {
     RemoteServerUrl address = RemoteServerUrl.parse(text);
     assertThat(address).isEqualTo(new RemoteServerUrl(tls, host, port, instance));
     assertThat(RemoteServerUrl.parse(address.toString())).isEqualTo(address);

@@ -129,7 +129,8 @@ final class RemoteWorkerProbeTest {
           _ ->
               RemoteServerFixture.resultWithFile(
                   "out/answer.json", fixture.fakeServer.cas.put(report.getBytes(UTF_8)));
-      try (RemoteBuildClient freshClient = fixture.connectForExecution(fixture.connectionOptions())) {
+      try (RemoteBuildClient freshClient =
+          fixture.connectForExecution(fixture.connectionOptions())) {
         assertThat(fixture.expectServerError(() -> freshClient.toolchain(requirements)))
             .contains("its workers ");
       } catch (InterruptedException e) {
@@ -170,7 +171,8 @@ final class RemoteWorkerProbeTest {
     }
     byte[] actionBytes =
         fixture.fakeServer.cas.blobs.get(
-            DigestProtobufConverter.fromProto(fixture.fakeServer.executed.getFirst().getActionDigest()));
+            DigestProtobufConverter.fromProto(
+                fixture.fakeServer.executed.getFirst().getActionDigest()));
     assertThat(new String(actionBytes, UTF_8))
         .contains(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString());
   }
@@ -179,7 +181,10 @@ final class RemoteWorkerProbeTest {
   void rejectsWorkerThatIgnoresUploadedRootfs(@TempDir Path folder) throws Exception {
     requirements =
         new WorkerRequirements(
-            "/usr/bin/p0", PythonSharedLibraryPath.NONE, List.of(), Optional.of(createRootfs(folder)));
+            "/usr/bin/p0",
+            PythonSharedLibraryPath.NONE,
+            List.of(),
+            Optional.of(createRootfs(folder)));
     stubWorkerReport(
         "/tmp/asaman-workers", rootfsHashesJson("the worker's own"), /* network= */ false, "[]");
     assertThat(probeError())
@@ -202,8 +207,7 @@ final class RemoteWorkerProbeTest {
     requirements =
         new WorkerRequirements(
             "/usr/bin/p0", PythonSharedLibraryPath.NONE, List.of(), Optional.of(rootfs));
-    assertThat(
-            org.assertj.core.api.Assertions.catchThrowable(() -> client.toolchain(requirements)))
+    assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> client.toolchain(requirements)))
         .hasMessageContaining("was changed in the cache");
     assertThat(fixture.fakeServer.count("Execute")).isZero();
   }

@@ -31,6 +31,7 @@ final class BuildProgressParserTest {
 
     assertThat(parser.progress())
         .contains(
-            new BuildStepProgress(done, total == null ? OptionalInt.empty() : OptionalInt.of(total)));
+            new BuildStepProgress(
+                done, total == null ? OptionalInt.empty() : OptionalInt.of(total)));
   }
 }

@@ -99,7 +99,8 @@ final class LandlockSandboxTest {
     Files.writeString(outsideDirectory.resolve("secret"), "secret");
     Files.writeString(readableDirectory.resolve("file"), "shown");
     Files.writeString(
-        workingDirectory.resolve("attempts.py"), ClasspathResources.text("engine/exec/attempts.py"));
+        workingDirectory.resolve("attempts.py"),
+        ClasspathResources.text("engine/exec/attempts.py"));
     Process outsideProcess =
         new ProcessBuilder(asUser(asRoot, List.of("setsid", "sleep", "60"))).start();
     try (ServerSocket tcpSocket = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));

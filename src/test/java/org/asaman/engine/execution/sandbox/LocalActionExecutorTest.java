@@ -418,7 +418,8 @@ final class LocalActionExecutorTest {
     return readText(result.log());
   }
 
-  private BuildActionResult execute(SandboxKind kind, String script, Duration timeout) throws Exception {
+  private BuildActionResult execute(SandboxKind kind, String script, Duration timeout)
+      throws Exception {
     return execute(kind, script, timeout, ExecutionProperties.DEFAULT, "");
   }
 

@@ -24,7 +24,8 @@ class SandboxDiagnosticsTest {
     "proc/sys/kernel/apparmor_restrict_unprivileged_userns=0, allow user namespaces",
     "proc/sys/kernel/unprivileged_userns_clone=0 .dockerenv=, run sudo sysctl -w kernel.unprivileged_userns_clone=1 on the host and start"
   })
-  void suggestsFixWhenUserNamespacesAreBlocked(String files, String expectedHint) throws IOException {
+  void suggestsFixWhenUserNamespacesAreBlocked(String files, String expectedHint)
+      throws IOException {
     Files.createSymbolicLink(fileSystemRoot.resolve("usr"), Path.of("/usr"));
     for (String file : files.split(" ")) {
       String[] pathAndContent = file.split("=", -1);

@@ -506,7 +506,8 @@ final class CacheStoreTest {
   }
 
   @Test
-  void makingOneCopyOfBlobExecutableDoesNotAffectOthers(@TempDir Path workFolder) throws IOException {
+  void makingOneCopyOfBlobExecutableDoesNotAffectOthers(@TempDir Path workFolder)
+      throws IOException {
     try (CacheStore store = CacheStore.open(workFolder.resolve("store"))) {
       // Older asaman versions stored some blobs with the executable bit set. Test such a blob too.
       Digest executableBlob = store.put(new byte[5000]);

@@ -57,6 +57,7 @@ class CredentialProviderTest {
             configuration
                 .createCredentialProvider(Map.of("NETRC", netrc.toString()))
                 .authorization(URI.create(url), URI.create(url)))
-        .isEqualTo(Optional.ofNullable(expectedCredentials).map(HttpProxySelector::basicAuthHeader));
+        .isEqualTo(
+            Optional.ofNullable(expectedCredentials).map(HttpProxySelector::basicAuthHeader));
   }
 }

@@ -58,7 +58,8 @@ class HttpProxySelectorTest {
 
   @Test
   void explicitProxySettingOverridesNoProxyVariable() {
-    HttpProxySelector proxySelector = new HttpProxySelector(Optional.of(PROXY), Map.of("no_proxy", "*"));
+    HttpProxySelector proxySelector =
+        new HttpProxySelector(Optional.of(PROXY), Map.of("no_proxy", "*"));
 
     assertThat(proxySelector.proxyFor(URI.create("https://h/"))).contains(PROXY);
   }
@@ -66,7 +67,8 @@ class HttpProxySelectorTest {
   @Test
   void readsCredentialsFromProxyUrl() {
     assertThat(
-            Urls.credentials(URI.create("http://u:p%40ss@proxy")).map(HttpProxySelector::basicAuthHeader))
+            Urls.credentials(URI.create("http://u:p%40ss@proxy"))
+                .map(HttpProxySelector::basicAuthHeader))
         .contains("Basic dTpwQHNz");
     assertThat(Urls.credentials(PROXY)).isEmpty();
   }

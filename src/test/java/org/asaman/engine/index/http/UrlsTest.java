@@ -108,7 +108,8 @@ class UrlsTest {
 
   @Test
   void omitsCredentialsAndLocalPathsFromPublishedUrls() {
-    assertThat(PackageIndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
+    assertThat(
+            PackageIndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
         .contains(URI.create("https://h/a/b.zip"));
     assertThat(PackageIndexClient.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();
   }

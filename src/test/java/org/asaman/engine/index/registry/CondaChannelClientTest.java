@@ -28,7 +28,8 @@ final class CondaChannelClientTest {
   @ValueSource(strings = {"http://%s/elsewhere/", "http://%s/elsewhere", "/elsewhere/"})
   void proxiesMetadataFromPasswordProtectedMirror(String urlTemplate, @TempDir Path cache)
       throws IOException {
-    try (FakeIndex mirror = new FakeIndex().requiring(HttpProxySelector.basicAuthHeader("user:secret"));
+    try (FakeIndex mirror =
+            new FakeIndex().requiring(HttpProxySelector.basicAuthHeader("user:secret"));
         CacheStore store = CacheStore.open(cache)) {
       String shardsUrl = urlTemplate.replace("%s", mirror.authority());
       ByteArrayOutputStream index = new ByteArrayOutputStream();

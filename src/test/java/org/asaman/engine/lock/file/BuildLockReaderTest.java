@@ -22,8 +22,8 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildDepsMode;
-import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -92,7 +92,9 @@ final class BuildLockReaderTest {
   }
 
   private static BuildLock lock(
-      BuildDepsMode buildDeps, List<LockedPackage> packages, List<LockedBuildRequirement> requirements) {
+      BuildDepsMode buildDeps,
+      List<LockedPackage> packages,
+      List<LockedBuildRequirement> requirements) {
     return new BuildLock(
         CPYTHON,
         buildDeps == BuildDepsMode.SOURCE,
@@ -169,7 +171,8 @@ final class BuildLockReaderTest {
   void roundTripsQuotesAndNewlines() {
     BuildLock lock = cyclicLockWithSeed();
     String text =
-        BuildLockWriter.render(new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, folder)
+        BuildLockWriter.render(
+                new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, folder)
             .replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
 
     BuildLock parsedLock = BuildLockReader.read("shown", text, folder).first();
@@ -258,11 +261,15 @@ final class BuildLockReaderTest {
 
     assertThat(
             BuildLockFile.write(
-                new MultiTargetBuildLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
+                new MultiTargetBuildLock(List.of(cyclicLockWithSeed())),
+                PackageSelection.DEFAULT,
+                file))
         .isTrue();
     assertThat(
             BuildLockFile.write(
-                new MultiTargetBuildLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
+                new MultiTargetBuildLock(List.of(cyclicLockWithSeed())),
+                PackageSelection.DEFAULT,
+                file))
         .isFalse();
     try (var files = Files.list(folder)) {
       assertThat(files).containsExactly(file);

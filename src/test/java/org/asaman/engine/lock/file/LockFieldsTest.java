@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
+import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.testing.LockField;
@@ -69,7 +69,9 @@ final class LockFieldsTest {
                 componentNames(ToolchainSpec.class).filter(name -> !name.equals("versions")),
                 findAll(
                     "(\\w+)=",
-                    ToolchainSpec.parse("python=3.11").with(LinuxTargetPlatform.LINUX_AARCH64).toString()))
+                    ToolchainSpec.parse("python=3.11")
+                        .with(LinuxTargetPlatform.LINUX_AARCH64)
+                        .toString()))
             .flatMap(names -> names);
     return Map.of(
         "toolchain.spec",

@@ -30,7 +30,8 @@ final class LockedInterpreterTest {
     assertThat(
             Stream.of("3.14", "3.14t", "3.15", "3.15t")
                 .filter(python ->
-                    LockedInterpreter.hermetic(new PythonBuildTarget(python, LinuxTargetPlatform.BUILD_HOST))
+                    LockedInterpreter.hermetic(
+                            new PythonBuildTarget(python, LinuxTargetPlatform.BUILD_HOST))
                         .canInstall(wheel)))
         .containsExactly(expectedPythons.split(" "));
   }

@@ -77,7 +77,8 @@ class MultiTargetBuildLockTest {
           platform=linux-aarch64        | platform=linux-x86_64       | is for another platform
           platform = "linux-aarch64"    | platform = "linux-x86_64"   | not that of its toolchain
           """)
-  void rejectsInconsistentAarch64Toolchain(String original, String replacement, String expectedMessage) {
+  void rejectsInconsistentAarch64Toolchain(
+      String original, String replacement, String expectedMessage) {
     assertThatThrownBy(() -> read(armTarget("3.11").replace(original, replacement)))
         .hasMessageContaining(expectedMessage);
   }
@@ -147,7 +148,8 @@ class MultiTargetBuildLockTest {
     assertThat(BuildLockFile.write(lock, selection, file)).isTrue();
     assertThat(BuildLockFile.read(folder.resolve("r.txt"))).contains(lock);
     assertThat(BuildLockFile.readSelection(file)).isEqualTo(selection);
-    assertThatThrownBy(() -> PackageSelection.parse(List.of("--sandbox=none"), LockCreatedByField.SYNC))
+    assertThatThrownBy(
+            () -> PackageSelection.parse(List.of("--sandbox=none"), LockCreatedByField.SYNC))
         .hasMessageContaining("chooses no packages");
   }
 

@@ -39,6 +39,7 @@ class CargoConfigGeneratorTest {
   }
 
   private static CargoConfigGenerator parse(String sourceConfig) {
-    return new CargoConfigGenerator(List.of(TomlTableReader.parse("config.toml", sourceConfig, "")));
+    return new CargoConfigGenerator(
+        List.of(TomlTableReader.parse("config.toml", sourceConfig, "")));
   }
 }

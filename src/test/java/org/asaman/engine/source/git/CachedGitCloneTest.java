@@ -94,7 +94,8 @@ class CachedGitCloneTest {
     Map<String, String> environment = server.createEnvironment("");
     Callable<String> readTask =
         () -> {
-          try (CachedGitClone clone = new GitCloneCache(store, environment, ALLOWED_HOSTS).open(REMOTE)) {
+          try (CachedGitClone clone =
+              new GitCloneCache(store, environment, ALLOWED_HOSTS).open(REMOTE)) {
             return readText(fetchMainTree(clone), "a/b");
           }
         };

@@ -226,7 +226,8 @@ class GitRemoteClientTest {
     try (CachedGitClone clone = createCache(server, "").open(fromUser("demo"))) {
       GitCommitTree tree = fetchMainTree(clone);
       throttle(401, 100);
-      assertThatThrownBy(() -> tree.findSubmodule("open")).isInstanceOf(MachineSetupException.class);
+      assertThatThrownBy(() -> tree.findSubmodule("open"))
+          .isInstanceOf(MachineSetupException.class);
     }
   }
 

@@ -87,7 +87,8 @@ class PkgInfoReaderTest {
 
   @Test
   void returnsEmptyWithoutPkgInfo() {
-    assertThat(PkgInfoReader.readRelease(new SourceTree(new TreeMap<>()), store, "a.zip")).isEmpty();
+    assertThat(PkgInfoReader.readRelease(new SourceTree(new TreeMap<>()), store, "a.zip"))
+        .isEmpty();
   }
 
   @Test

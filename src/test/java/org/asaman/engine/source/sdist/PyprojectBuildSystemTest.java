@@ -104,7 +104,8 @@ class PyprojectBuildSystemTest {
 
   @Test
   void defaultsToLegacySetuptoolsWithoutBackend() {
-    PyprojectBuildSystem buildSystem = read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
+    PyprojectBuildSystem buildSystem =
+        read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
 
     assertThat(buildSystem.backend()).isEqualTo(LEGACY_BACKEND);
     assertThat(buildSystem.requires()).containsExactly("setuptools", "Cython");

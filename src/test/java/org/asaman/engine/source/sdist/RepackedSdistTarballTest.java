@@ -37,7 +37,8 @@ class RepackedSdistTarballTest {
               store,
               "mkdir empty sub; for n in 95 96 97 200; do f=sub/$(printf %0${n}d 0); head -c $((n + 416)) /dev/zero > $f; ln -s $f l$n; done;"
                   + " ln -s ../setup.py sub/up; echo y > \"$(printf 'gr\\303\\274n x')\"; echo z > run; chmod +x run");
-      RepackedSdistTarball tarball = RepackedSdistTarball.repack("a-1.tar.gz", sdist, store).orElseThrow();
+      RepackedSdistTarball tarball =
+          RepackedSdistTarball.repack("a-1.tar.gz", sdist, store).orElseThrow();
       runShell(
           "mkdir out; LC_ALL=C tar -C out -xmf '"
               + store.verifiedPath(tarball.tar())
@@ -58,7 +59,8 @@ class RepackedSdistTarballTest {
       })
   void doesNotRepackSdistWithUnsupportedFiles(String script) throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(RepackedSdistTarball.repack("a-1.tar.gz", createSdist(store, script), store)).isEmpty();
+      assertThat(RepackedSdistTarball.repack("a-1.tar.gz", createSdist(store, script), store))
+          .isEmpty();
     }
   }
 }

@@ -41,7 +41,8 @@ final class HermeticBuildRulesTest {
   @ParameterizedTest
   @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, b3da51b4e194ad3a"})
   void releasedDefaultSettingsNeverChange(String file, String hash) throws IOException {
-    String values = ClasspathResources.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
+    String values =
+        ClasspathResources.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
         .as("users' locks rely on these; add a revision")
         .startsWith(hash);
@@ -110,7 +111,8 @@ final class HermeticBuildRulesTest {
           pillow==13 | ["!zlib-ng"]
           pillow==13 | []
           """)
-  void overridingLibraryDropsItsDefaultBuildOptions(String release, String libraries) throws IOException {
+  void overridingLibraryDropsItsDefaultBuildOptions(String release, String libraries)
+      throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries)
                 .lockLines())
@@ -121,7 +123,8 @@ final class HermeticBuildRulesTest {
 
   @Test
   void setsNoEnvironmentVariablesBeforeRevision3() {
-    assertThat(HermeticBuildRules.SECOND.environmentVariables(LinuxTargetPlatform.LINUX_AARCH64)).isEmpty();
+    assertThat(HermeticBuildRules.SECOND.environmentVariables(LinuxTargetPlatform.LINUX_AARCH64))
+        .isEmpty();
     assertThat(HermeticBuildRules.THIRD.environmentVariables(LinuxTargetPlatform.LINUX_X86_64))
         .containsOnlyKeys("CARGO_TERM_PROGRESS_WHEN", "CARGO_TERM_PROGRESS_WIDTH");
   }

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CrossBuildStrategyTest {
-  private static final PlatformBuildStrategy ARM = PlatformBuildStrategy.of(LinuxTargetPlatform.LINUX_AARCH64);
+  private static final PlatformBuildStrategy ARM =
+      PlatformBuildStrategy.of(LinuxTargetPlatform.LINUX_AARCH64);
   private static final Map<String, String> FILE_CONTENTS =
       Map.of(
           "x86", elfHeader(62),
@@ -96,9 +97,12 @@ class CrossBuildStrategyTest {
           """)
   void splitsRequirementsBetweenBuildAndTargetPlatform(
       String requirement, boolean isTool, String expectedForBuildHost, String expectedForTarget) {
-    assertThat(ARM.translateRequirement(LinuxTargetPlatform.BUILD_HOST, requirement, isTool).toList())
+    assertThat(
+            ARM.translateRequirement(LinuxTargetPlatform.BUILD_HOST, requirement, isTool).toList())
         .hasToString(expectedForBuildHost);
-    assertThat(ARM.translateRequirement(LinuxTargetPlatform.LINUX_AARCH64, requirement, isTool).toList())
+    assertThat(
+            ARM.translateRequirement(LinuxTargetPlatform.LINUX_AARCH64, requirement, isTool)
+                .toList())
         .hasToString(expectedForTarget);
   }
 }

@@ -21,10 +21,10 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
@@ -58,7 +58,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Tests pin resolution with the real conda solver against a local channel of tiny packages.
 final class CondaPinResolverTest {
-  private static final PythonInterpreter PYTHON = PythonInterpreter.probe("python3", System.getenv());
+  private static final PythonInterpreter PYTHON =
+      PythonInterpreter.probe("python3", System.getenv());
   private static final String COMPILER_PACKAGES =
       "binutils_impl_linux-64 diffutils gawk gxx_impl_linux-64 gzip make patch pkg-config which zlib";
 
@@ -213,12 +214,7 @@ final class CondaPinResolverTest {
             Optional.of(scratch.resolve("channel").toString()),
             url ->
                 new CondaChannelClient(
-                    url,
-                    /* isMirror= */ true,
-                    IndexConfiguration.of(),
-                    Map.of(),
-                    store,
-                    _ -> {})),
+                    url, /* isMirror= */ true, IndexConfiguration.of(), Map.of(), store, _ -> {})),
         Optional.empty(),
         () -> cutoff,
         _ -> {});
@@ -404,7 +400,8 @@ final class CondaPinResolverTest {
   }
 
   private PackageIndexClient createIndex(CacheStore store, String options) throws IOException {
-    ProcessWideBuildContext context = new ProcessWideBuildContext("asaman", Needed.uv(), store, System.getenv());
+    ProcessWideBuildContext context =
+        new ProcessWideBuildContext("asaman", Needed.uv(), store, System.getenv());
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return PackageIndexClients.of(

@@ -75,7 +75,8 @@ class PythonInterpreterTest {
             "python3", "#!/bin/sh\necho some notice\nexec '" + python.executable() + "' \"$@\"\n");
 
     assertThat(PythonInterpreter.probe(shim.toString(), System.getenv())).isEqualTo(python);
-    assertThat(PythonInterpreter.probe("python3", Map.of("PATH", folder.toString()))).isEqualTo(python);
+    assertThat(PythonInterpreter.probe("python3", Map.of("PATH", folder.toString())))
+        .isEqualTo(python);
   }
 
   @Test
@@ -86,7 +87,8 @@ class PythonInterpreterTest {
     Files.writeString(venv.resolve("pyvenv.cfg"), "home = " + python.binary().getParent() + "\n");
     Files.createSymbolicLink(venv.resolve("bin/python"), python.binary());
 
-    PythonInterpreter venvPython = PythonInterpreter.probe(venv.resolve("bin/python").toString(), Map.of());
+    PythonInterpreter venvPython =
+        PythonInterpreter.probe(venv.resolve("bin/python").toString(), Map.of());
 
     assertThat(venvPython.prefix()).isEqualTo(venv);
     assertThat(venvPython.executable()).isEqualTo(venv.resolve("bin/python"));

@@ -28,7 +28,9 @@ class GeneratorTest {
     List<String> expected = pins.isEmpty() ? List.of() : List.of(pins.split(" "));
     assertThat(
             new Generator(name, version)
-                .pins(new PyprojectBuildSystem(List.of(), backend, List.of(), /* canonical= */ false)))
+                .pins(
+                    new PyprojectBuildSystem(
+                        List.of(), backend, List.of(), /* canonical= */ false)))
         .isEqualTo(expected);
   }
 }

@@ -19,12 +19,12 @@ import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.git.CachedGitClone;
-import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCloneCache;
-import org.asaman.engine.source.git.GitTestCommands;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
@@ -489,7 +489,12 @@ class SourceComparisonTest {
             wheel ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip", archive, service.store());
     return builds.isPresent()
         ? SourceComparison.compare(
-            RELEASE, files, tree.orElseThrow(), "project", List.of(builds.get()), ProjectConfig.NONE)
+            RELEASE,
+            files,
+            tree.orElseThrow(),
+            "project",
+            List.of(builds.get()),
+            ProjectConfig.NONE)
         : SourceScreen.compare(RELEASE, files, tree.orElseThrow(), "project");
   }
 
