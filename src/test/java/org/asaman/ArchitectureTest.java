@@ -152,9 +152,9 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .belongToAnyOf(BuildPlanner.class, InputFileCache.class, DependencyFileReader.class)
         .orShould()
-        .callMethod(BuildLockFile.class, "read", Path.class, Path.class)
+        .callMethod(BuildLockFile.class, "read", Path.class)
         .orShould()
-        .callMethod(BuildLockFile.class, "readForUpdate", Path.class, Path.class)
+        .callMethod(BuildLockFile.class, "readProject", Path.class)
         .check(CLASSES);
   }
 
@@ -185,7 +185,7 @@ class ArchitectureTest {
     assertThat(
             CLASSES
                 .get(ProjectConfig.class)
-                .getMethod("findSyncTable", Path.class)
+                .getMethod("findSyncConfig", Path.class)
                 .getAccessesToSelf())
         .extracting(use -> use.getOriginOwner().getPackageName())
         .filteredOn(name -> name.startsWith(ROOT + ".sync"))

@@ -182,7 +182,8 @@ public final class PackageIndexClient {
       try {
         Optional<IndexProjectPage> _ = freshListing.get();
       } catch (MachineSetupException e) {
-        // A SetupException, such as for expired credentials, would stop a long-running asaman
+        // A MachineSetupException, such as for expired credentials, would stop a long-running
+        // asaman
         // server. Throw an ordinary error, which fails only this request.
         throw e.error();
       }

@@ -12,8 +12,9 @@ import org.asaman.formats.requirements.PipedInputBuffer;
 
 /// The package managers whose projects asaman reads.
 ///
-/// Each has three adapters: a [LockFileAdapter] for its lock and commands, a `SettingsAdapter` for
-/// its indexes and build settings, and an `EnvironmentAdapter` for its virtual environment.
+/// Each has three adapters: a [LockFileAdapter] for its lock and commands, a
+/// `PackageManagerSettingsAdapter` for its indexes and build settings, and an `EnvironmentAdapter`
+/// for its virtual environment.
 ///
 /// Lock formats are detected in the order of these constants. Keep [#PIP] last: it recognizes
 /// `pylock.toml` by the `lock-version` key, which `poetry.lock` also has.

@@ -35,7 +35,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
 
   /// Reads the wheel's `METADATA` file.
   ///
-  /// @throws UvFallbackException if the metadata contradicts the index entry or excludes this
+  /// @throws FallBackToUvException if the metadata contradicts the index entry or excludes this
   ///   Python version
   static BuildToolMetadata read(Path wheel, DistributionFile indexEntry, Version pythonVersion) {
     byte[] content =

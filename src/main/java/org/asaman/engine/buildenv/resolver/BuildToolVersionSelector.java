@@ -52,7 +52,7 @@ final class BuildToolVersionSelector {
   /// Returns the newest release that matches `specifiers`. Skips pre-releases, and releases that
   /// had no usable wheel before `cutoff`.
   ///
-  /// @throws UvFallbackException if no release matches, or if uv might select another one, for
+  /// @throws FallBackToUvException if no release matches, or if uv might select another one, for
   ///   example because upload times are missing
   Candidate selectNewest(VersionSpecifierSet specifiers, Instant cutoff) {
     for (var release : releasesNewestFirst.entrySet()) {

@@ -155,7 +155,7 @@ final class GitRemoteClient implements AutoCloseable {
   /// Runs `request` and returns its stdout, handling retries and redirects. Each attempt gets a git
   /// runner that is configured with the remote's URL and credentials.
   ///
-  /// @throws SetupException if rate limiting persists, or the server rejects the token
+  /// @throws MachineSetupException if rate limiting persists, or the server rejects the token
   String execute(GitRunner git, Function<GitRunner, ChildProcess.ProcessResult> request) {
     int rateLimitRetries = 0;
     int errorRetries = 0;

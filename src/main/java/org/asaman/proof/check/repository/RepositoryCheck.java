@@ -63,7 +63,7 @@ public final class RepositoryCheck {
   /// @param lacksProject whether an attested repository was read, and holds nothing of the project
   private record Followed(RepositoryOutcome outcome, boolean lacksProject) {}
 
-  /// @throws SetupException if git is not installed
+  /// @throws MachineSetupException if git is not installed
   public RepositoryCheck(
       CacheStore store,
       PackageIndexClient index,
