@@ -57,7 +57,7 @@ public record SyncCommandConfig(
         name,
         folder.resolve(name),
         new GroupAndExtraSelection(
-            false,
+            /* forInstall= */ false,
             new TreeSet<>(table.strings("groups")),
             new TreeSet<>(table.strings("extras")),
             table.isTrue("all-groups"),
