@@ -127,9 +127,8 @@ public record DistributionFile(
     return allowedHashes.isEmpty() || hashes.stream().anyMatch(allowedHashes::contains);
   }
 
-  /// Returns false only if the hashes listed on the index prove that this file matches none of
-  /// `allowedHashes`. For example, if the index lists only a SHA-256, the file may still match an
-  /// allowed SHA-512.
+  /// Returns true if this file could match an allowed hash, judging by the hashes that the index
+  /// lists. For example, if the index lists only a SHA-256, any SHA-512 could match.
   public boolean mayHaveAnyHash(List<Hash> allowedHashes) {
     for (Hash hash : allowedHashes) {
       if (hashes.contains(hash) || !hasHashAlgorithm(hash.algorithm())) {
@@ -139,8 +138,9 @@ public record DistributionFile(
     return allowedHashes.isEmpty();
   }
 
-  /// Returns true if a requirement allows this file. A requirement from a lock file such as
-  /// `uv.lock` may list file names, which are then compared. Otherwise its hashes are compared.
+  /// Returns true if a requirement allows this file. If the requirement lists file names, as in
+  /// `uv.lock`, this file must be among them. Otherwise this file's known hashes are checked
+  /// against the requirement's hashes.
   public boolean isPermittedBy(RequirementLine requirement) {
     return requirement.files().isEmpty()
         ? mayHaveAnyHash(requirement.hashes())

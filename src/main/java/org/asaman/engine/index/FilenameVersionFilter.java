@@ -20,8 +20,8 @@ record FilenameVersionFilter(Set<String> releaseNumbers) {
   /// unusual names, from which different installers might read different versions.
   private static final Pattern UNAMBIGUOUS_FILENAME =
       Pattern.compile(
-          // In old sdists the project name may contain hyphens, as in foo-bar-1.0.tar.gz. Exclude
-          // parts like "-v1", which could be the start of the version.
+          // The project name of an old sdist may contain hyphens, as in foo-bar-1.0.tar.gz. Do not
+          // accept "-v1" as part of the name, because it could be the version.
           "[\\w.]++(?:-(?![vV]\\d|.*\\.whl)[a-zA-Z][\\w.]*+){0,8}"
               + "-((?:0|[1-9]\\d*+)(?:\\.(?:0|[1-9]\\d*+)){0,8})(?:(?:a|b|rc|\\.dev|\\.post)\\d++)?"
               + "(?:-[\\w.]++-\\w++-[\\w.]+\\.whl|\\.tar\\.gz|\\.zip|(?:-py|\\.win)[\\w.-]+\\.(?:egg|exe))");
@@ -34,8 +34,8 @@ record FilenameVersionFilter(Set<String> releaseNumbers) {
             .collect(Collectors.toSet()));
   }
 
-  /// Returns true if a file on an index page can be skipped because its version is not needed. A
-  /// file whose URL ends in a different file name is never skipped.
+  /// Returns true if a file on an index page can be skipped because its version is not needed.
+  /// Always returns false if `filename` disagrees with the file name in `url`.
   boolean skips(String filename, String url) {
     return !releaseNumbers.isEmpty()
         && filenameFromUrl(url).equals(filename)

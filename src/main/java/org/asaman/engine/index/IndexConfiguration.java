@@ -90,8 +90,8 @@ public record IndexConfiguration(
   /// Returns a copy whose index and `--find-links` URLs include `user:password@`, taken from netrc
   /// or the keyring.
   ///
-  /// These URLs are passed to uv. It then sends the credentials only to them, and not to other
-  /// hosts that an index page links to.
+  /// This is safer than giving uv the netrc file. With that file, uv would also send credentials to
+  /// other hosts that an index page links to.
   public IndexConfiguration withCredentialsInUrls(Map<String, String> environment) {
     Netrc netrc = Netrc.load(environment);
     return new IndexConfiguration(

@@ -52,16 +52,16 @@ public final class IndexHttpClient {
       return false;
     }
 
-    /// Returns true if this request is for an index page rather than a file. A 403 for a page may
-    /// mean bad credentials. A 403 for a file does not, because an index may block single files for
-    /// everyone.
+    /// Returns true if this request is for an index page rather than a file.
+    ///
+    /// HTTP 403 is treated as a sign of bad credentials only for pages. An index may also answer
+    /// 403 for a file that it blocks for all users.
     default boolean isIndexPage() {
       return false;
     }
 
-    /// Reads the result from the response.
-    ///
-    /// @throws IOException if a retry may succeed
+    /// Converts the HTTP response to a result. Throw an `IOException` only for a transient error,
+    /// because the client then retries the request.
     T read(HttpResponse response) throws IOException;
   }
 
@@ -146,7 +146,9 @@ public final class IndexHttpClient {
     return fetchPage(url, new IndexPageReader(FilenameVersionFilter.ALL, Map.of()), () -> false);
   }
 
-  /// @param forbiddenIsMissing returns true if status 403 should be treated as "page not found"
+  /// Fetches and parses an index page. Returns empty if the page does not exist.
+  ///
+  /// @param forbiddenIsMissing whether to treat HTTP 403 like 404
   Optional<IndexPageReader.Listing> fetchPage(
       URI url, IndexPageReader reader, BooleanSupplier forbiddenIsMissing) {
     if (!configuration.isSecure(url)) {
@@ -281,9 +283,11 @@ public final class IndexHttpClient {
         originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
   }
 
-  /// Returns true if a 403 for a project page means that authentication failed, and false if only
-  /// that project is blocked. Decides by requesting the index's root page. If credentials were
-  /// sent, only a 200 from that page shows that they work.
+  /// After an HTTP 403 for one project, requests the index's root page to see whether the whole
+  /// index denies access.
+  ///
+  /// Without credentials, 401 and 403 count as denial. With credentials, any status other than 200
+  /// does.
   private boolean isWholeIndexForbidden(URI pageUrl) {
     URI rootUrl = credentials.indexUrlFor(pageUrl);
     try {

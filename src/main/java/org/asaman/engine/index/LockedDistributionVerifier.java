@@ -31,8 +31,8 @@ public final class LockedDistributionVerifier {
   private static final String INDEX_HINT =
       "name the index or folder that has it with --index-url or --find-links";
 
-  /// A wildcard that takes the place of the index URLs in a cache key. A run with `--no-index` uses
-  /// it to find out whether any index has confirmed a file before.
+  /// Stands for "any index" in a cache key. A run with `--no-index` cannot query an index, so it
+  /// checks whether an earlier run found the file on any index.
   private static final String ANY_INDEX = "";
 
   private static final String NO_UPLOAD_TIME = "none";
@@ -78,11 +78,12 @@ public final class LockedDistributionVerifier {
     }
   }
 
-  /// Checks that the index lists a pinned wheel or sdist. Throws if the index has different files
-  /// for that release. If the index is unreachable or lacks the release, a build normally gets only
-  /// a warning.
+  /// Checks that the package index really publishes a pinned wheel or sdist. Throws if the index
+  /// has the release, but not this file.
   ///
-  /// Files in an offline bundle are skipped, because `asaman bundle` has already checked them.
+  /// If the index is unreachable or lacks the release, throws in strict mode and warns otherwise.
+  ///
+  /// Skips files in an offline bundle, because `asaman bundle` has already checked them.
   public void requireListed(Pin pin) {
     if (pin.pinFile().kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
       Pin _ =

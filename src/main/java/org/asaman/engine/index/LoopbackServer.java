@@ -16,9 +16,8 @@ import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// An HTTP server on 127.0.0.1 for subprocesses such as uv, so that asaman can make their index
-/// requests for them. Its URLs start with a random secret, which keeps other users of the machine
-/// out.
+/// An HTTP server on 127.0.0.1 that lets asaman act as a package index proxy for tools such as uv.
+/// Every URL path starts with a random secret, so that other local users cannot use the server.
 public final class LoopbackServer implements AutoCloseable {
   private final String secretPrefix = "/" + UUID.randomUUID() + "/";
   private final AtomicReference<Optional<RuntimeException>> firstError =

@@ -65,8 +65,9 @@ public final class PackageIndexClient {
   private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> laterIndexFiles =
       new ConcurrentHashMap<>();
 
-  /// @param configuration supplies pip's configuration with `options` already merged in. It is
-  ///   called lazily, on first use
+  /// Creates a client that loads pip's configuration on first use.
+  ///
+  /// @param configuration supplies pip's configuration, which must already include `options`
   public PackageIndexClient(
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
@@ -136,9 +137,10 @@ public final class PackageIndexClient {
     return new PackageIndexClient(this);
   }
 
-  /// Returns all files of a project in the simple case of a single configured index. Returns empty
-  /// if there are several indexes, per-package rules or `--find-links` files, or if
-  /// [#filterToReleases] applies to the project.
+  /// Returns a project's complete index page, if a single index is the only source of its files.
+  ///
+  /// Returns empty if there are several indexes, per-package index settings or `--find-links`
+  /// files. Also returns empty if this client reads only some of the project's versions.
   public Optional<IndexProjectPage> findProjectOnSoleIndex(ProjectName name) {
     IndexConfiguration config = configuration.get();
     boolean isSoleSource =
@@ -168,7 +170,8 @@ public final class PackageIndexClient {
                 listing.flatMap(IndexProjectPage::status)));
   }
 
-  /// Returns the files that [#findProject] finds, or an empty list for an unknown project.
+  /// Returns a project's files from `--find-links` and from the first index that has the project.
+  /// The list is empty for an unknown project.
   public List<DistributionFile> listFiles(ProjectName name) {
     return findProject(name).map(IndexProjectPage::files).orElse(List.of());
   }
@@ -182,9 +185,8 @@ public final class PackageIndexClient {
       try {
         Optional<IndexProjectPage> _ = freshListing.get();
       } catch (MachineSetupException e) {
-        // A MachineSetupException, such as for expired credentials, would stop a long-running
-        // asaman
-        // server. Throw an ordinary error, which fails only this request.
+        // Rethrow as an ordinary error, so that only this request fails. A MachineSetupException,
+        // such as for expired credentials, would stop the whole asaman server.
         throw e.error();
       }
       listingCache.put(name, freshListing);
@@ -401,10 +403,10 @@ public final class PackageIndexClient {
         () -> fetchAttestation(file, _ -> {}).map(PublisherAttestation::publisher));
   }
 
-  /// Downloads and parses a file's attestation. Returns empty if the index has none, or if it
-  /// cannot be read.
+  /// Downloads and parses a file's attestation. Returns empty if the attestation is missing or
+  /// unreadable.
   ///
-  /// @param onInvalid receives the reason why a listed attestation cannot be used
+  /// @param onInvalid receives the error message for an unreadable attestation
   /// @throws AsamanException if the server keeps failing
   public Optional<PublisherAttestation> fetchAttestation(
       DistributionFile file, Consumer<String> onInvalid) {
@@ -468,8 +470,9 @@ public final class PackageIndexClient {
 
   /// Copies a download to both `receiver` and the file `target`.
   ///
-  /// The caller retries after an `IOException`. Once bytes have been sent, a retry would duplicate
-  /// them, so later errors are thrown as `UncheckedIOException`.
+  /// @throws IOException if the first read fails. The caller can safely retry
+  /// @throws UncheckedIOException on any later failure. The caller must not retry, because the
+  ///   receiver would get the same bytes twice
   private static void tee(
       InputStream in, long maxBytes, Supplier<OutputStream> receiver, Path target)
       throws IOException {
@@ -662,8 +665,7 @@ public final class PackageIndexClient {
   /// This is assumed if the index's root page is readable. It is also assumed if no credentials
   /// were sent and other indexes are configured.
   private boolean uses403ForMissingProjects(IndexUrl index, ProjectName name) {
-    // If the request for the index's root page fails too, ignore that error. The user should see
-    // the 403 for the project's page.
+    // Ignore errors from this extra request, so that the user sees the original 403 error.
     return ExceptionTranslator.tryGet(() ->
             (indexesFor(name).size() > 1
                     && httpClient.get().authorizationFor(index.url()).isEmpty())

@@ -60,8 +60,8 @@ public record PublisherAttestation(
 
   /// Returns true if an attestation describes `file` and nothing else.
   ///
-  /// Compares SHA-256 hashes, and uses names only if the index lists no hash. If names decided, an
-  /// uploader could get the attestation ignored by spelling the file name differently.
+  /// Matches by SHA-256, or by file name if the index lists no hash. Matching by name is weaker: an
+  /// uploader could make asaman ignore the attestation by spelling the name differently.
   ///
   /// @param statement the attestation's in-toto statement, in Base64
   private static boolean hasSubject(String statement, DistributionFile file) {

@@ -34,11 +34,11 @@ public record SdistFinder(PackageIndexClient index) {
       Comparator.comparing((SdistCandidate sdist) -> sdist.version(), Comparator.reverseOrder())
           .thenComparingInt(SdistCandidate::formatRank);
 
-  /// Returns the sdists for `project==version` that may match one of `hashes`, preferred archive
-  /// format first. Searches `--find-links` first, and the index only if that finds nothing.
+  /// Returns the sdists of `project==version` that have an expected hash, with the preferred
+  /// archive format first. Searches `--find-links` before the index.
   ///
-  /// Sdists that are listed without a hash are included if no other matches. The caller must
-  /// download them to compare.
+  /// If no hash matches, returns the sdists whose hash the index does not list. The caller must
+  /// download those and check their hashes.
   public List<SdistCandidate> findPinned(ProjectName project, Version version, List<Hash> hashes) {
     List<DistributionFile> findLinksFiles = index.listFindLinksFiles(project);
     List<SdistCandidate> findLinksMatches =

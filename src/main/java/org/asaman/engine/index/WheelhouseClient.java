@@ -49,8 +49,8 @@ public final class WheelhouseClient {
       new ComputeOnceMap<>();
   private final Lazy<List<DistributionFile>> rootListing = new Lazy<>(this::listRoot);
 
-  /// Holds the error once the server has turned out to be unreachable or to reject the credentials.
-  /// Later requests fail immediately with the same error.
+  /// The connection or authentication error of an earlier request, if any. Later requests fail
+  /// immediately with the same error.
   private volatile Optional<Miss> fatalMiss = Optional.empty();
 
   /// True once a wheel has been found directly at `baseUrl/FILENAME`. That shows that the server is

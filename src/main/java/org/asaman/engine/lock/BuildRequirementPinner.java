@@ -44,10 +44,10 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
-/// Asks each package's build backend for its build requirements, and pins them in a lock entry.
+/// Asks each package's build backend for its build requirements, and pins them in the build lock.
 ///
-/// If the caller also wants the package's wheel, the requirements are collected during that build.
-/// This avoids starting the backend twice.
+/// If the caller also wants a wheel, a single run of the backend both reports the requirements and
+/// builds the wheel.
 public final class BuildRequirementPinner {
   private final Map<Release, LockedBuildRequirement> requirements = new ConcurrentHashMap<>();
   private final WheelBuilder builder;
@@ -76,8 +76,9 @@ public final class BuildRequirementPinner {
     return requirements;
   }
 
-  /// The wheels to build while the lock is being created. `output` checks each built wheel and
-  /// writes it to the output folder.
+  /// The wheels to build in the same run that creates the build lock.
+  ///
+  /// @param output checks each built wheel and writes it to the output folder
   public record RequestedBuilds(BuildPlan buildPlan, WheelOutputHandler output) {
     boolean includes(PackageBuildPlan plan) {
       return buildPlan.packages().contains(plan);
@@ -93,11 +94,11 @@ public final class BuildRequirementPinner {
   record Result(
       Optional<LockedPackage> entry, Optional<WheelOutputHandler.PendingOutcome> outcome) {}
 
-  /// Pins the build requirements of all packages concurrently, and builds the wheels that `builds`
-  /// requests. A package that is already in the lock keeps its pins. Returns the results in the
-  /// order of `plans`.
+  /// Pins the build requirements of all packages concurrently, and builds the requested wheels.
+  /// Packages that are already in the build lock keep their pins. Returns one result per plan, in
+  /// order.
   ///
-  /// @param latestLockedUpload the upload time of the newest sdist that is already in the lock
+  /// @param latestLockedUpload the upload time of the newest sdist in the existing build lock
   List<Result> pin(
       List<PackageBuildPlan> plans,
       RequestedBuilds builds,
@@ -253,9 +254,8 @@ public final class BuildRequirementPinner {
     ResolvedBuildRequirements resolution = attempt.requirements();
     for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
-      // These warnings concern the cutoff date for choosing build tool versions. The lock pins
-      // those versions, so the date rarely matters. Show them only in verbose mode, unless the user
-      // passed --exclude-newer.
+      // The exclude-newer date rarely matters once the build tools are pinned. So show this warning
+      // only in verbose mode, or if the user passed --exclude-newer.
       listener.onEvent(
           resolution
                   .cutoff()

@@ -40,8 +40,8 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 /// Downloads the files that `asaman bundle` packs for offline builds: sdists, extra source
 /// archives, published wheels, build tools, conda packages and Rust crates.
 ///
-/// With `--build-deps=source`, build tools are downloaded as sdists. A tool's wheel is then
-/// included only if `--seed` or `--allow-binary` names the tool.
+/// With `--build-deps=source`, build tools are downloaded as sdists. The user can still allow a
+/// tool's prebuilt wheel with `--seed` or `--allow-binary`.
 public final class OfflineBundleDownloader {
   private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
 

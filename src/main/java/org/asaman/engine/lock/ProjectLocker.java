@@ -112,7 +112,8 @@ public record ProjectLocker(
       ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
-    // A change of compilers alone does not invalidate the pinned build tools.
+    // In a non-hermetic build, the pinned build tools stay valid if only the compilers have
+    // changed.
     if (!lock.isValidWithToolchain(target.toolchain())
         || LockFreshness.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
             .anyMatch(difference -> difference.reason() != LockFreshness.Reason.TOOLCHAIN)) {

@@ -52,7 +52,7 @@ public final class RequirementsLocker {
     this.wheelDownloader = wheelDownloader;
   }
 
-  /// Creates the build lock. The wheels that `builds` requests are built in the same pass.
+  /// Creates the build lock, and builds the requested wheels in the same pass.
   public LockAndBuildResult run(BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     for (PackageBuildPlan packagePlan : plan.lockedPackages()) {
@@ -60,8 +60,8 @@ public final class RequirementsLocker {
       packages.put(entry.release(), entry.withRequested(true));
     }
     List<PackageBuildPlan> packagePlans = new ArrayList<>(plan.unlockedPlan().packages());
-    // Build the already locked packages now, unless --upgrade may still change their compilers or
-    // libraries. In that case they are built after the lock is complete.
+    // Packages that are already locked can be built right away. With --upgrade, they must wait
+    // until locking is done, because their pinned compilers or libraries may still change.
     if (plan.upgradeScope().isEmpty()) {
       plan.lockedPackages().stream().filter(builds::includes).forEach(packagePlans::add);
     }
@@ -197,9 +197,9 @@ public final class RequirementsLocker {
     return List.copyOf(unpinnedTools.values());
   }
 
-  /// Returns true if the lock must also pin how to build this tool, because the tool is built from
-  /// its sdist. Returns false for a tool in a folder of the user's project, since that source
-  /// changes with every commit.
+  /// Returns true if a build tool is itself built from an sdist, and so needs its own package entry
+  /// in the build lock. A tool inside the user's project gets no entry, because its source changes
+  /// with every commit.
   private boolean needsPackageEntry(Release tool) {
     if (!requirement(tool).isSourceOnly()) {
       return plan.fromSource() && !plan.config().allowBinary().contains(tool.name());

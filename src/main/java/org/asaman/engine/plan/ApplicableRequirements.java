@@ -30,8 +30,9 @@ public record ApplicableRequirements(
     UnselectedPackages omissions,
     InstallerConfig installer) {
 
-  /// Returns the settings, including which build tools are exempt from being built from source. If
-  /// the project has no `[tool.asaman.sync]` table, the exemptions are read from `lock`.
+  /// Returns the project's settings. If the project has no `[tool.asaman.sync]` table, fills in the
+  /// `--seed` and `--allow-binary` lists from the build lock. Both lists name build tools that may
+  /// be downloaded as wheels.
   ProjectConfig configWithBinariesOf(BuildLock lock) {
     return config.findSyncConfig(path).isPresent()
         ? config

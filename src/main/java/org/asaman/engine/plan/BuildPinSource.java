@@ -20,7 +20,7 @@ public sealed interface BuildPinSource {
   /// Nothing is pinned, so the build resolves the versions.
   record None() implements BuildPinSource {}
 
-  /// The versions come from the package's entry in asaman's lock file.
+  /// The versions of the build tools, compilers and libraries come from asaman's lock file.
   record Locked(PinnedBuildInputsFile pinFile, BuildLock lock, LockedPackage entry)
       implements BuildPinSource {
     public Path file() {
@@ -31,10 +31,11 @@ public sealed interface BuildPinSource {
       return lock.hermeticToolchain().isPresent();
     }
 
-    /// Throws unless the build will run the Python that the lock declares. Markers are evaluated
-    /// for that Python, so no conda pin may replace it.
+    /// Throws if the conda packages in the build lock would install a different Python than the
+    /// build lock declares. The two must agree, because environment markers are evaluated for the
+    /// declared Python.
     ///
-    /// @param sharedPython the Python that was installed for all packages in the lock
+    /// @param sharedPython the Python that was actually installed
     public void requireLockedPython(PythonInterpreter sharedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(sharedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {
@@ -47,9 +48,9 @@ public sealed interface BuildPinSource {
     }
   }
 
-  /// The versions come from the `.build.json` file of an earlier build. That file is untrusted.
+  /// The pinned versions come from the untrusted `.build.json` file of an earlier build.
   ///
-  /// @param tools empty if asaman must resolve the build tools, as in a normal build
+  /// @param tools the pinned build tools. If absent, asaman resolves them as in a normal build
   record Recorded(
       PinnedBuildInputsFile file,
       Optional<List<PinnedBuildRequirement>> tools,

@@ -67,9 +67,9 @@ public record BuildPlan(
     return system.python();
   }
 
-  /// Returns the full Python versions, such as `3.13.2`, that the user's `python` setting allows
-  /// for this plan. The list starts with the newest patch release, which a new lock would pin. Any
-  /// patch releases that the setting names follow.
+  /// Returns the allowed patch releases of this plan's Python version, such as `3.13.2` for 3.13.
+  /// These are the newest patch release, followed by any that the user lists in the `python`
+  /// setting.
   ///
   /// The list is empty unless `[tool.asaman.sync]` enables hermetic builds.
   public List<String> configuredPythonVersions() {

@@ -175,10 +175,8 @@ public record BuildPlanner(
         plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
-  /// Creates the plan for one Python and platform in `asaman sync` or `asaman verify wheels`. The
-  /// caller has already planned the individual packages.
-  ///
-  /// @param lock determines the Python and compilers to build with
+  /// Combines the plans of individual packages into a build plan for one Python and platform. The
+  /// build lock determines the Python and compilers to use.
   public BuildPlan planSync(
       BuildRequest request,
       ApplicableRequirements input,
@@ -219,8 +217,8 @@ public record BuildPlanner(
                 inputs.stream().map(ApplicableRequirements::path).toList(), List.of()),
             systemFactory.openUnpinned(request).getFirst(),
             inputs);
-    // Set up the toolchain before planning the project. Planning compares the lock with the Python,
-    // and a hermetic build downloads its Python as part of the toolchain.
+    // Set up the toolchain first, because it provides the Python of a hermetic build. Planning then
+    // checks that the build lock was created for that Python.
     Optional<ToolchainRequest> toolchain =
         folders.isEmpty()
             ? ToolchainPlanner.selectForPlan(basePlan.withPackages(packages, List.of(), List.of()))
@@ -241,15 +239,14 @@ public record BuildPlanner(
   }
 
   /// Returns a plan for each Python that `asaman verify` may use to rebuild published wheels. The
-  /// plans list no packages yet: the verifier later searches for the build tools that reproduce
-  /// each wheel.
+  /// plans contain no packages, because the verifier sets up each rebuild later.
   public List<BuildPlan> planVerification(
       BuildRequest request, VerificationPythonFinder.Scope pythonScope) {
     return planVerification(request, pythonScope, system -> selectInputs(request, system));
   }
 
-  /// Returns a plan for each Python that `asaman verify` may use. Takes the index options from
-  /// `input`, instead of reading the request's files.
+  /// Returns a build plan for each Python that `asaman verify` may use. The index options come from
+  /// an already parsed requirements file.
   public List<BuildPlan> planVerification(
       BuildRequest request,
       ApplicableRequirements input,
@@ -279,8 +276,10 @@ public record BuildPlanner(
     return selectInputs(request, systemFactory.openUnpinned(request).getFirst());
   }
 
-  /// Returns the lock files that `--hermetic` must create before building, so that others can
-  /// reproduce the wheels. Maps each missing file to a request that creates it.
+  /// Finds the build locks that a `--hermetic` build needs but that do not exist yet. Without them,
+  /// others could not reproduce the wheels.
+  ///
+  /// @return a map from each missing lock's path to the request for creating that lock
   public Map<Path, BuildRequest> findMissingLocks(BuildRequest request) {
     if (!request.settings().toolchain().hermetic() || request.lockRequiredBy().isPresent()) {
       return Map.of();
@@ -315,8 +314,8 @@ public record BuildPlanner(
         .forEach(listener::warn);
   }
 
-  /// Warns about per-package settings that apply to no version in the lock. For example, a patch
-  /// for version 1.0 is left over after an upgrade to 2.0.
+  /// Warns about package settings that match no package version in the build lock. An example is a
+  /// patch for version 1.0 that is left over after an upgrade to 2.0.
   public void warnAboutUnusedSettings(BuildRequest request, MultiTargetBuildLock lock) {
     for (Path file : request.requirements()) {
       ProjectConfig config = inputFiles.readConfig(file);
@@ -325,8 +324,8 @@ public record BuildPlanner(
       lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
       Set<ProjectName> lockedNames =
           lockedReleases.stream().map(Release::name).collect(Collectors.toSet());
-      // Some packages are rightly absent from the lock: the project itself, and dependencies of
-      // other groups or platforms. Do not warn about their settings.
+      // The build lock omits the project itself, and dependencies for unselected groups or
+      // platforms. Settings for those packages are not a mistake, so do not warn about them.
       Set<ProjectName> unlockedNames =
           Stream.concat(
                   FirstPartyProjectDetector.readName(file.resolveSibling("")).stream(),
@@ -361,9 +360,9 @@ public record BuildPlanner(
     }
   }
 
-  /// Returns the options for a new lock file, such as its Pythons and platforms. Starts from the
-  /// project's settings, or from the old lock if there are none. Command-line options override
-  /// both. Downloads nothing.
+  /// Returns the options for a new build lock, such as its Python versions and platforms. The
+  /// command line takes precedence, then the project's settings, then the existing build lock.
+  /// Downloads nothing.
   public LockOptions resolveLockOptions(BuildRequest request, LockUpdateOptions updateOptions) {
     return toolchainPlanner(request).resolveLockOptions(updateOptions);
   }
@@ -374,8 +373,8 @@ public record BuildPlanner(
         request.withOnlyInputs(List.of(), List.of()), VerificationPythonFinder.Scope.ALL);
   }
 
-  /// Returns clients for the package indexes that `inputs` configure. The Python to build for need
-  /// not be installed.
+  /// Returns clients for the package indexes that the input files specify. Works even if the target
+  /// Python is not installed.
   public PackageIndexClients indexClients(
       BuildRequest request, List<ApplicableRequirements> inputs) {
     return PackageIndexClients.of(
@@ -460,10 +459,10 @@ public record BuildPlanner(
     return createBasePlan(request, system, inputs, system.python().markers());
   }
 
-  /// Creates a plan with requirements and index options, but no packages to build.
+  /// Creates an initial build plan whose list of packages is still empty.
   ///
-  /// @param markers the values of environment markers. They are needed because a project can choose
-  ///   a package's index by marker
+  /// @param markers the values of environment markers, such as `sys_platform`. They can determine
+  ///   which index a package comes from
   private BuildPlan createBasePlan(
       BuildRequest request,
       TargetSystem system,
@@ -493,7 +492,7 @@ public record BuildPlanner(
         .packages()
         .syncSettings()
         .map(syncSettings ->
-            new OutputFolderInputFilter(syncSettings.output(), lines).restrict(indexOptions))
+            new OutputFolderExcluder(syncSettings.output(), lines).restrict(indexOptions))
         .orElse(indexOptions);
   }
 

@@ -56,17 +56,17 @@ public final class InputFileCache {
     this.selection = selection;
   }
 
-  /// One of asaman's lock files, parsed on first use. The file may be missing or corrupt.
+  /// A build lock that is parsed on first use. The file may be missing or corrupt.
   ///
-  /// @param contentForUpdate like `content`, but after a bad Git merge it returns the part that is
-  ///   still valid
+  /// @param content parses the file strictly
+  /// @param contentForUpdate parses the file, but skips entries that a Git merge has broken
   public record LazyLock(
       PinnedBuildInputsFile file,
       Supplier<LockHeader> header,
       Supplier<Optional<MultiTargetBuildLock>> content,
       Supplier<Optional<MultiTargetBuildLock>> contentForUpdate) {
-    /// Returns the Python and compiler specs in the lock's header. The list is empty unless the
-    /// lock was created for hermetic builds.
+    /// Returns the Python and compiler versions that the build lock was created for. The list is
+    /// empty unless it was created with `--hermetic`.
     public List<ToolchainSpec> hermeticToolchains() {
       return header.get().hermeticSpecs();
     }
@@ -163,11 +163,11 @@ public final class InputFileCache {
         file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
   }
 
-  /// Parses `file` and caches it with `config` as its settings. Call this before anything else
-  /// reads `file`.
+  /// Parses and caches a requirements or lock file, and assigns the given project settings to it.
+  /// Call this before any other use of the file.
   ///
-  /// Relative paths in the file are resolved against `root`. If they do not exist there, they are
-  /// resolved against the current folder, as pip does.
+  /// Relative paths in the file are resolved against `root`. If that fails, they are resolved
+  /// against the current folder, as in pip.
   public void preload(Path file, Path root, ProjectConfig config) {
     ProjectConfig _ = configs.get(file, () -> config);
     DependencyFileReader reader = new DependencyFileReader(environment, Map::of, selection);

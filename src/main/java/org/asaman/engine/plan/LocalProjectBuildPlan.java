@@ -13,9 +13,10 @@ import org.asaman.formats.project.FirstPartyProjectDetector;
 
 /// A local project folder to build.
 ///
-/// @param lock the project's locked build tools; empty if they were locked for another Python
-/// @param cutoff the lock's `--exclude-newer` date, which applies to every Python
-/// @param strict true to fail, rather than warn, when a pin cannot be checked
+/// @param lock the project's build lock for the current Python, if there is one
+/// @param cutoff the `--exclude-newer` date in asaman's lock file, even if that file was created
+///   for another Python
+/// @param strict true to fail, rather than warn, when a pinned build input cannot be validated
 public record LocalProjectBuildPlan(
     Path folder,
     InstallerConfig installer,
@@ -39,8 +40,8 @@ public record LocalProjectBuildPlan(
         BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
   }
 
-  /// Returns the project's pip or uv settings: those saved in its lock file if it has one, and the
-  /// current ones otherwise.
+  /// Returns the pip or uv settings saved in the project's build lock. Without a build lock,
+  /// returns the user's current settings.
   public InstallerBuildSettings installerSettings() {
     return lock.map(buildLock -> buildLock.projectEntry().installer())
         .orElseGet(this::currentInstallerSettings);

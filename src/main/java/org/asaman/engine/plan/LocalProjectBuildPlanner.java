@@ -13,8 +13,8 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 
-/// Plans the build of a local project folder. Checks that the project's lock file matches the
-/// current Python and options.
+/// Plans the build of a local project folder. Checks that the project's build lock matches the
+/// current Python and build options.
 record LocalProjectBuildPlanner(
     BuildPlan buildPlan, InputFileCache inputFiles, ProgressListener listener) {
   /// Plans a build, using the project's build lock if it has one.
@@ -25,8 +25,8 @@ record LocalProjectBuildPlanner(
     return plan(folder, installer, lockRequiredBy, /* strict= */ false);
   }
 
-  /// Plans a rebuild for `asaman verify`. The project must have a lock file, and a pin that cannot
-  /// be checked is an error.
+  /// Plans a rebuild for `asaman verify`. The project must have a build lock. The rebuild fails if
+  /// a locked build tool cannot be verified, for example because the index is down.
   LocalProjectBuildPlan planVerification(Path folder, InstallerConfig installer) {
     return plan(folder, installer, Optional.of("asaman verify"), /* strict= */ true);
   }

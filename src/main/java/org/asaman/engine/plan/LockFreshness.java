@@ -40,11 +40,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Lists what is outdated in asaman's lock file, for one Python. The check downloads nothing and
-/// starts no process.
+/// Lists what is outdated in asaman's lock file, for one Python version. The check downloads
+/// nothing and starts no process.
 ///
-/// @param entries maps each requirement to build to its matching lock entry, if any
-/// @param publishedWheels maps each `only-binary` requirement to its matching locked wheel, if any
+/// @param entries the lock entries of the requirements that are built from source
+/// @param publishedWheels the locked wheels of the `only-binary` requirements
 public record LockFreshness(
     BuildLock lock,
     Map<RequirementLine, LockedPackage> entries,
@@ -53,10 +53,10 @@ public record LockFreshness(
 
   /// The reasons why a build lock can be outdated.
   public enum Reason {
-    /// The lock is missing or cannot be read.
+    /// The build lock is missing or cannot be read.
     UNREADABLE,
-    /// The lock was created with other options than the settings now specify, such as other
-    /// Pythons, platforms, groups or extras.
+    /// The user has selected different Python versions, platforms, groups or extras since the build
+    /// lock was created.
     LOCK_OPTIONS,
     PYTHON,
     TOOLCHAIN,
@@ -65,7 +65,7 @@ public record LockFreshness(
     /// A locked package is still a dependency, but is not built this time, for example because its
     /// group is not selected.
     UNSELECTED,
-    /// The prebuilt wheels that the lock pins do not match the `only-binary` setting.
+    /// The build lock and the `only-binary` setting disagree on which wheels to download.
     PUBLISHED_WHEELS,
     SETTINGS,
     INSTALLER_SETTINGS,
@@ -84,9 +84,9 @@ public record LockFreshness(
       this(reason, Optional.empty(), message);
     }
 
-    /// Returns true if this machine may be the cause of the difference. For example, the lock's
-    /// author may have another Python or another `pip.conf`. If that affects a wheel, rebuilding
-    /// the wheel reveals it.
+    /// Returns true if the build lock may look outdated only because it was created on another
+    /// machine, for example with a different Python or `pip.conf`. Verification can ignore such a
+    /// difference, because a rebuild reveals any effect on the wheels.
     public boolean mayDependOnMachine(LockOptions lockOptions) {
       return reason == Reason.INSTALLER_SETTINGS
           || reason == Reason.CUTOFF_DATE
@@ -149,7 +149,7 @@ public record LockFreshness(
     return differences.stream().anyMatch(difference -> difference.reason() == reason);
   }
 
-  /// Returns true if the entry does not need to be locked again.
+  /// Returns true if a package's entry in the build lock can be kept as it is.
   public boolean isUpToDate(LockedPackage entry) {
     return !has(Reason.PYTHON)
         && (!entry.requested() || entries.containsValue(entry))
@@ -161,8 +161,8 @@ public record LockFreshness(
     return lock.packages().values().stream().filter(this::isUpToDate).toList();
   }
 
-  /// Throws if the lock is too outdated to build from. Differences with one of the
-  /// `toleratedReasons`, such as changed pip or uv settings, do not block a build.
+  /// Throws if the build lock is too outdated to build from. Minor differences, such as changed pip
+  /// or uv settings, are tolerated.
   public void requireUsable(PinnedBuildInputsFile file) {
     Set<Reason> toleratedReasons =
         EnumSet.of(
@@ -192,8 +192,8 @@ public record LockFreshness(
     return freshness;
   }
 
-  /// Records a difference if the locked compilers do not match the `toolchain` setting. Needed for
-  /// commands that have no `--toolchain` option, such as `verify wheels`.
+  /// Marks the build lock as outdated if its compilers differ from the `toolchain` setting in the
+  /// project's configuration.
   private void compareConfiguredToolchain(ProjectConfig config) {
     Optional<ToolchainSpec> configuredSpec =
         ExceptionTranslator.parse(
@@ -296,9 +296,8 @@ public record LockFreshness(
         .forEach(tool -> checkBinaryAllowed(entry, tool, input.configWithBinariesOf(lock)));
   }
 
-  /// Checks a build tool that is locked as a prebuilt wheel despite `build-deps = "source"`.
-  /// Records a difference unless the user's settings permit this exception. The lock alone cannot
-  /// grant it.
+  /// Reports the build lock as outdated if it uses a tool's prebuilt wheel without permission. With
+  /// `build-deps = "source"`, only the user's settings can give that permission.
   private void checkBinaryAllowed(
       LockedPackage entry, LockedBuildRequirement tool, ProjectConfig config) {
     boolean isSeed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
@@ -352,16 +351,17 @@ public record LockFreshness(
                     + " is not the one that your project names"));
   }
 
-  /// Returns true if the project now takes a build tool from another location than the lock does,
-  /// such as a local folder instead of the index.
+  /// Returns true if a build tool's source has changed since locking. For example, the tool came
+  /// from the index, but the project now takes it from a local folder.
   private boolean hasSourceChanged(LockedBuildRequirement tool, InstallerConfig installer) {
     ProjectName name = tool.release().name();
     InstallerConfig.NonIndexSource location = installer.nonIndexSources().get(name);
     if (location == null || location.folder().isPresent()) {
       return tool.isFromProject() != (location != null);
     }
-    // The project names a source archive. Locked wheels from the index are still acceptable if the
-    // index hosts the same archive. Only archives on the index have an upload time.
+    // The project now takes this tool from an sdist URL or path. If the build lock pins wheels from
+    // the index, that is a change, unless the index hosts the same sdist. An upload time shows that
+    // the sdist is on the index.
     return !tool.isSourceOnly()
         && installer
             .findRequirement(name)

@@ -27,15 +27,13 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Describes what `asaman lock` must resolve for one Python and platform, and what it can keep from
-/// the old lock file.
+/// the old build lock.
 ///
-/// @param unlockedPlan the packages, or the local project, whose build tools must be resolved
+/// @param unlockedPlan the packages whose build tools must be resolved
 /// @param fromSource true if build tools are built from source
-/// @param lockedPackages the required packages that keep their old lock entry
-/// @param retainedEntries all old lock entries that are still valid
-/// @param oldBuildRequirements the build tools in the old lock
-/// @param cachePolicy controls whether cached resolutions are reused
-/// @param upgradeScope the conda packages to upgrade in `retainedEntries`; only for hermetic builds
+/// @param lockedPackages the user's dependencies that are already locked
+/// @param retainedEntries all entries of the old build lock that are still valid
+/// @param upgradeScope the conda packages to upgrade; only for hermetic builds
 public record LockUpdatePlan(
     BuildPlan unlockedPlan,
     PinnedBuildInputsFile file,
@@ -46,10 +44,11 @@ public record LockUpdatePlan(
     SortedMap<Release, LockedBuildRequirement> oldBuildRequirements,
     CachePolicy cachePolicy,
     Optional<CondaUpgradeScope> upgradeScope) {
-  /// Returns a plan for the packages that can already be built while the lock is being updated.
+  /// Returns a plan for the packages that can start building before the update of the build lock
+  /// has finished.
   ///
-  /// Leaves out packages whose pins may still change. That happens when a native library is being
-  /// upgraded, or when a build tool is built from source.
+  /// A package must wait if its pinned versions may still change. That is the case if one of its
+  /// native libraries is being upgraded, or one of its build tools is built from source.
   public BuildPlan planEarlyBuilds(Predicate<RequirementLine> requirementFilter) {
     Stream<PackageBuildPlan> readyPackages =
         lockedPackages.stream()
@@ -126,8 +125,8 @@ public record LockUpdatePlan(
             .orElse(input.config())
             .withSeedsAndAllowBinary(updateOptions.seeds(), updateOptions.allowBinary());
 
-    // Do not keep entries that use a build tool from a folder or a Git commit. The version of such
-    // a tool is unknown until it has been built.
+    // Keep the up-to-date entries of the old build lock. Drop an entry if one of its build tools
+    // comes from a folder or from Git, because that tool's version is unknown until it is built.
     SortedMap<Release, LockedPackage> retainedEntries = new TreeMap<>();
     freshnessIfReusable.stream()
         .flatMap(lockFreshness -> lockFreshness.upToDateEntries().stream())

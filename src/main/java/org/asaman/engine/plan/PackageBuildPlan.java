@@ -63,8 +63,8 @@ public record PackageBuildPlan(
         : lockedPins().flatMap(lockedPins -> lockedPins.lock().toolchain());
   }
 
-  /// Returns the pip or uv settings for this package: those saved in the lock file if it is locked,
-  /// and the current ones otherwise.
+  /// Returns the pip or uv settings for this package. A locked package uses the settings saved in
+  /// the build lock. Other packages use the user's current settings.
   public InstallerBuildSettings installerSettings(ProjectName name) {
     return switch (pins) {
       case BuildPinSource.Locked lockedPins -> lockedPins.entry().installer();

@@ -13,10 +13,10 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 
-/// The package index clients for downloading sdists and build tools. They read pip's configuration
-/// on first use.
+/// Holds two package index clients: one for sdists and one for build tools. Both read pip's
+/// configuration on first use.
 ///
-/// @param configuration the configuration of `toolIndex`
+/// @param configuration the index settings for downloading build tools
 public record PackageIndexClients(
     PackageIndexClient sdistIndex,
     PackageIndexClient toolIndex,

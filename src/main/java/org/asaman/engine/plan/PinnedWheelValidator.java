@@ -38,8 +38,8 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
             .isPresent();
   }
 
-  /// Throws if the pinned wheel does not fit the locked Python and platform. Also throws if the
-  /// requirement allows another wheel on the index with better-matching tags.
+  /// Throws unless the pinned wheel is the best match for the build lock's Python and platform.
+  /// Compares its tags with those of the other published wheels that the requirement allows.
   ///
   /// @param pythons the interpreters on this machine, with the default one first
   public void requireBestMatch(
@@ -81,9 +81,9 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     }
   }
 
-  /// Throws if the wheel was renamed, meaning that the index lists its hash under another file
-  /// name. Only the index can reveal this. A requirements file has no file names, and
-  /// `--find-links` may serve the renamed copy.
+  /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name.
+  ///
+  /// Ignores `--find-links`, because the renamed copy may have come from there.
   private void requireFilenameMatchesIndex(
       PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
     List<String> filenames =
@@ -100,9 +100,11 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     }
   }
 
-  /// Returns true if the requirement has hashes for several wheels, so there was a choice when
-  /// locking. Returns false without hashes: a better wheel on the index may have been uploaded
-  /// later.
+  /// Returns true if the requirement lists hashes for several wheels, any of which could have been
+  /// pinned.
+  ///
+  /// Returns false for a requirement without hashes. Its other wheels may not have existed yet when
+  /// the build lock was written.
   private boolean hasAlternatives() {
     return line.target() instanceof RequirementTarget.Named && line.wheelHashes().size() > 1;
   }
@@ -112,9 +114,10 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
         && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
   }
 
-  /// Returns the supported wheel tags of each system that the lock could be for. For hermetic
-  /// builds, the lock names exactly one system. Otherwise, assume a machine like this one, with any
-  /// version of glibc or macOS.
+  /// Returns the supported wheel tags of each system that the build lock might target.
+  ///
+  /// A hermetic build lock records its exact system. Other build locks do not, so this method
+  /// returns this machine's tags for every glibc or macOS version.
   private Stream<SupportedWheelTags> candidateTagSets(Supplier<List<PythonInterpreter>> pythons) {
     LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {

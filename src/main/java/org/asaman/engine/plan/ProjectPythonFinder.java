@@ -40,9 +40,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 .collect(Collectors.joining(File.pathSeparator)));
   }
 
-  /// Returns the Python to run by default. If a virtual environment is active, follows its symlink
-  /// to the base interpreter. Falls back to `python3` if there is no such interpreter in a trusted
-  /// folder.
+  /// Returns the default Python: the base interpreter of the active virtual environment, or else
+  /// `python3`. An executable inside the project or a virtual environment is untrusted, and is
+  /// never returned.
   String defaultExecutable() {
     return findActiveVenvPython()
         .map(RealPath::of)
@@ -97,11 +97,10 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 "install it, or name an interpreter with --python"));
   }
 
-  /// Returns the Python versions that the project asks for, highest priority first: from `.venv`,
-  /// from `input`, and from `.python-version`.
+  /// Returns the Python versions that the project asks for, highest priority first. They come from
+  /// `.venv`, then the lock or requirements file, and then `.python-version`.
   ///
-  /// The order is reversed for `uv.lock`, because uv recreates a `.venv` that contradicts
-  /// `.python-version`.
+  /// For `uv.lock` the order is reversed, because uv recreates `.venv` to match `.python-version`.
   public List<RequestedPythonVersion> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
     List<RequestedPythonVersion> requests = new ArrayList<>();
@@ -163,9 +162,10 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         && findCheckouts().noneMatch(RealPath.of(folder)::startsWith);
   }
 
-  /// Returns the project and Git roots that contain an input file or the current folder.
-  /// Executables in them are untrusted. The home folder and its parents never count, because users
-  /// install their Pythons there.
+  /// Returns the checkouts that the user is working in, whose executables must not be trusted. A
+  /// checkout is a folder with `.git` or `pyproject.toml`.
+  ///
+  /// Excludes the home folder and its parents, because users install their own Pythons there.
   private Stream<Path> findCheckouts() {
     Path home = RealPath.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
@@ -178,10 +178,11 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .filter(folder -> !home.startsWith(folder));
   }
 
-  /// Returns true if `folder` is anywhere inside a virtual environment. Every parent is checked,
-  /// because a whole Python installation can be nested in one.
+  /// Returns true if `folder` is inside a virtual environment, at any depth. A virtual environment
+  /// can contain a whole Python installation, so all ancestors are searched for `pyvenv.cfg`.
   ///
-  /// A stray `/pyvenv.cfg` is ignored for `/usr/bin`, so that the system Python stays usable.
+  /// The root directory counts only if it is the direct parent. Otherwise a stray `/pyvenv.cfg`
+  /// would make `/usr/bin` look like part of a virtual environment.
   private static boolean isInVenv(Path folder) {
     return FileAccessTracker.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(

@@ -56,8 +56,8 @@ record RequirementsBuildPlanner(
     if (!request.packages().isSynced()) {
       reportUnusedSettings(lock, listener);
     }
-    // If the project has no `[tool.asaman.sync]` table, also treat a package as `only-binary` when
-    // the lock pins a prebuilt wheel for it.
+    // A `[tool.asaman.sync]` table decides which packages are `only-binary`. Without that table, a
+    // package is also `only-binary` if the build lock pins its published wheel.
     PackageSelection selection =
         request.packages().syncSettings().isPresent()
             ? request.packages()
@@ -194,8 +194,10 @@ record RequirementsBuildPlanner(
         .orElse(lockFile.file());
   }
 
-  /// Returns true if `--exclude-newer` only repeats the date that the lock was created with. This
-  /// is allowed for `asaman sync` and hermetic builds, which lock and build with the same options.
+  /// Returns true if the build lock was created with this `--exclude-newer` date.
+  ///
+  /// Applies only to `asaman sync` and hermetic builds, which use one set of options to lock and to
+  /// build. For other builds, returns false.
   private boolean wasLockedWithCutoff(BuildLock lock, ExcludeNewerCutoff cutoff) {
     return (lock.hermeticToolchain().isPresent() || request.packages().isSynced())
         && lock.packages().values().stream()

@@ -40,8 +40,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 
-/// Creates the [TargetSystem] to build on, meaning a Python and its compilers, for each requested
-/// Python.
+/// Creates a [TargetSystem] (an interpreter plus compilers) for each Python that the user wants to
+/// build for.
 public final class TargetSystemFactory {
   private final ComputeOnceMap<List<?>, CondaToolchainProvider> condaProviders =
       new ComputeOnceMap<>();
@@ -74,8 +74,8 @@ public final class TargetSystemFactory {
     }
   }
 
-  /// Returns this machine as the system that downloads conda packages for a hermetic build. Throws
-  /// if its platform is unsupported or it has no sandbox.
+  /// Returns the host system, for downloading conda packages. Throws if the host cannot run
+  /// hermetic builds, because its platform is unsupported or it has no sandbox.
   TargetSystem openForCondaClient(BuildRequest request) {
     rejectInHermeticBuild(request.rootfs().isPresent(), "--root");
     throwUsageIf(
@@ -130,10 +130,8 @@ public final class TargetSystemFactory {
     return discovery.findAll().stream().filter(matches).findFirst();
   }
 
-  /// Resolves the requested compilers from conda-forge, and returns a copy of `plan.system()` that
-  /// uses them.
-  ///
-  /// @param cachePolicy controls whether cached conda-forge resolutions are reused
+  /// Resolves the requested compilers from conda-forge. Returns a copy of the plan's target system
+  /// that builds with those compilers.
   TargetSystem openPinned(
       BuildPlan plan, ToolchainPlanner.ToolchainRequest toolchainRequest, CachePolicy cachePolicy) {
     BuildRequest request = plan.request();
@@ -159,8 +157,8 @@ public final class TargetSystemFactory {
         isOptionSet, option + " cannot give the bytes of a hermetic build", "leave it out");
   }
 
-  /// Returns the index clients of a plan. Plans with equal index options share cached pages and
-  /// connections.
+  /// Returns the package index clients for a build. Builds with the same index options share their
+  /// clients, to reuse connections and cached pages.
   public PackageIndexClients indexClients(BuildPlan plan) {
     return indexClients(plan, PackageIndexClients.hostPython(plan));
   }
@@ -175,8 +173,10 @@ public final class TargetSystemFactory {
         () -> PackageIndexClients.of(plan, python, context, listener));
   }
 
-  /// Returns the provider that downloads packages from conda-forge or its mirror. It takes a plan
-  /// because it first downloads py-rattler, a conda client, from the plan's package index.
+  /// Returns the provider that downloads packages from conda-forge or a mirror.
+  ///
+  /// @param plan supplies the Python package index from which the conda client, py-rattler, is
+  ///   downloaded
   public CondaToolchainProvider condaProvider(BuildPlan plan) {
     return condaProviders.get(
         List.of(plan.indexOptions(), plan.request().requirements(), plan.request().projects()),

@@ -28,8 +28,9 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
-/// Decides which compilers and Python to take from conda-forge. Uses those in asaman's lock files,
-/// or else follows the command-line options. Downloads nothing.
+/// Chooses the compiler and Python versions to install from conda-forge, without downloading
+/// anything. The versions come from asaman's lock files if they are pinned there, and otherwise
+/// from the command line.
 record ToolchainPlanner(
     BuildRequest request, List<InputFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
   /// The oldest Python for hermetic builds. Their wheel repair tools, such as auditwheel, need at
@@ -149,8 +150,9 @@ record ToolchainPlanner(
         .collect(Collectors.joining(" "));
   }
 
-  /// Returns the toolchain that the plan's packages are pinned to, or else the one from
-  /// `--toolchain`. Throws if two packages are pinned to different toolchains.
+  /// Returns the toolchain for building all packages in the plan. A pinned toolchain, such as one
+  /// from a build lock, takes precedence over `--toolchain`. Throws if the packages pin different
+  /// toolchains.
   static Optional<ToolchainRequest> selectForPlan(BuildPlan plan) {
     Optional<ToolchainRequest> fallback =
         plan.system()
@@ -176,11 +178,12 @@ record ToolchainPlanner(
         .or(() -> fallback);
   }
 
-  /// Returns the toolchains to write into a new lock file. Hermetic builds get one for each Python
+  /// Returns the toolchains to write into a new build lock. Hermetic builds get one for each Python
   /// and platform.
   ///
-  /// The old lock's conda packages are kept, unless the user requests another toolchain or an
-  /// upgrade. An upgrade resolves the old spec again.
+  /// Keeps the conda packages of the existing build lock, unless the user requests another
+  /// toolchain or an upgrade. An upgrade picks new packages within the existing version
+  /// constraints.
   List<ToolchainRequest> selectForLock(LockUpdateOptions updateOptions) {
     ToolchainOptions options = request.settings().toolchain();
     InputFileCache.LazyLock lockFile = locks.getFirst();
@@ -232,9 +235,8 @@ record ToolchainPlanner(
         .toList();
   }
 
-  /// Returns the options for a new lock file, such as its Pythons and platforms. Starts from the
-  /// project's settings, or from the old lock if there are none. Command-line options override
-  /// both.
+  /// Returns the options for a new build lock, such as its Python versions and platforms. The order
+  /// of precedence is: command line, project settings, existing build lock.
   ///
   /// Upgrading all packages also switches to the newest [HermeticBuildRules].
   LockOptions resolveLockOptions(LockUpdateOptions updateOptions) {

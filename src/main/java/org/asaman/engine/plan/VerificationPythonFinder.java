@@ -23,12 +23,12 @@ public record VerificationPythonFinder(
     Map<String, String> environment,
     HostFileCache fileCache,
     Optional<RootfsExecutionContext> rootfs) {
-  /// Selects which interpreters to find.
+  /// Whether to find only the target Python or all installed Pythons.
   public enum Scope {
-    /// Finds only the Python that the wheels will be installed into.
+    /// Finds one interpreter: the Python that the user will install the wheels into.
     TARGET,
-    /// Finds the other installed Pythons too, because a publisher may have built a wheel with
-    /// another version.
+    /// Finds all installed Pythons, because rebuilding a published wheel may need the version that
+    /// its publisher used.
     ALL;
 
     public static Scope allIf(boolean mayRebuild) {

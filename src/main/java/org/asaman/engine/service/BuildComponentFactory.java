@@ -19,7 +19,7 @@ import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.output.IncompleteWheelCheck;
 import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.ReusableWheelTracker;
+import org.asaman.engine.build.output.CrossPythonWheelReuse;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.output.WheelWarningReporter;
 import org.asaman.engine.build.output.YankedReleaseCheck;
@@ -27,7 +27,7 @@ import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.build.rebuild.StressTestRebuilder;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.repair.AuditwheelRunner;
 import org.asaman.engine.build.repair.WheelRepairer;
@@ -360,18 +360,18 @@ final class BuildComponentFactory {
   private WheelOutputHandler newCacheOutputHandler(Map<Release, Path> existingWheels) {
     WheelOutputHandler outputHandler =
         newOutputHandler(
-            store.createTempFolder("wheels"), new ReusableWheelTracker(), /* locked= */ true);
+            store.createTempFolder("wheels"), new CrossPythonWheelReuse(), /* locked= */ true);
     existingWheels.forEach((release, wheel) ->
         outputHandler.completedWheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
     return outputHandler;
   }
 
-  WheelOutputHandler newOutputHandler(ReusableWheelTracker reusableWheels) {
+  WheelOutputHandler newOutputHandler(CrossPythonWheelReuse reusableWheels) {
     return newOutputHandler(settings.output(), reusableWheels, plan.isLocked());
   }
 
   private WheelOutputHandler newOutputHandler(
-      Path folder, ReusableWheelTracker reusableWheels, boolean locked) {
+      Path folder, CrossPythonWheelReuse reusableWheels, boolean locked) {
     return new WheelOutputHandler(
         store,
         new OutputFolder(folder, settings.layout(), store),
@@ -395,8 +395,8 @@ final class BuildComponentFactory {
         listener);
   }
 
-  StressTestRebuilder newVariantRebuilder(List<ProjectSdist> projects, CachePolicy cachePolicy) {
-    return new StressTestRebuilder(
+  ReproducibilityTestRebuilder newVariantRebuilder(List<ProjectSdist> projects, CachePolicy cachePolicy) {
+    return new ReproducibilityTestRebuilder(
         store,
         system,
         actionFactory,

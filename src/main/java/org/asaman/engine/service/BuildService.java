@@ -18,11 +18,11 @@ import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.output.LastBuildResultCache;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.build.output.MissingDependencyCheck;
-import org.asaman.engine.build.output.ReusableWheelTracker;
+import org.asaman.engine.build.output.CrossPythonWheelReuse;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.build.rebuild.StressTestRebuilder;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
@@ -133,8 +133,8 @@ public final class BuildService implements AutoCloseable {
             .orElse(plan.request().settings().jobs());
     CachePolicy cachePolicy =
         target.lock().map(LockUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
-    try (BuildServerConnections connections =
-        BuildServerConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
+    try (RemoteBuildConnections connections =
+        RemoteBuildConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
       LockAndBuildResult result =
           new BuildComponentFactory(
                   context,
@@ -222,7 +222,7 @@ public final class BuildService implements AutoCloseable {
       sdists.add(buildSdists(plan, reuseSdists ? sdists.getFirst() : List.of(), listener));
     }
     List<BuildResult.InterpreterResult> results = new ArrayList<>();
-    ReusableWheelTracker reusableWheels = new ReusableWheelTracker();
+    CrossPythonWheelReuse reusableWheels = new CrossPythonWheelReuse();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
         listener.note("for " + plan.pythonDisplayName() + ":");
@@ -262,7 +262,7 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<StressTestRebuilder, List<RemoteBuildClient>, BuildResultHandler<T>>
+      BiFunction<ReproducibilityTestRebuilder, List<RemoteBuildClient>, BuildResultHandler<T>>
           handlerFactory,
       ProgressListener progress)
       throws InterruptedException {
@@ -284,8 +284,8 @@ public final class BuildService implements AutoCloseable {
     if (servers.size() < 2) {
       requireSandbox(request);
     }
-    try (BuildServerConnections connections =
-        BuildServerConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
+    try (RemoteBuildConnections connections =
+        RemoteBuildConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
       List<ProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (WheelDownloadPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
@@ -300,7 +300,7 @@ public final class BuildService implements AutoCloseable {
       if (!writeOutput) {
         return components.buildAll(sdists, jobs, handler);
       }
-      WheelOutputHandler outputHandler = components.newOutputHandler(new ReusableWheelTracker());
+      WheelOutputHandler outputHandler = components.newOutputHandler(new CrossPythonWheelReuse());
       List<WheelOutputHandler.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
       List<T> results =
           new ArrayList<>(
@@ -318,10 +318,11 @@ public final class BuildService implements AutoCloseable {
   /// Rebuilds existing wheels with the inputs listed in their build records.
   ///
   /// @param batch wheels that share the same build options and toolchain
-  /// @return a list that starts with one result per wheel, in the order of `batch`
+  /// @return one result per wheel, in order, followed by a result for each build tool that failed
+  ///   to build
   public <T> List<T> rebuild(
       List<WheelRebuildRequest> batch,
-      Function<StressTestRebuilder, BuildResultHandler<T>> handlerFactory,
+      Function<ReproducibilityTestRebuilder, BuildResultHandler<T>> handlerFactory,
       ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
@@ -416,10 +417,10 @@ public final class BuildService implements AutoCloseable {
       List<ApplicableRequirements> inputs,
       List<PublishedWheelRebuilder> rebuilders,
       PackageIndexClient index,
-      BuildServerConnections connections)
+      RemoteBuildConnections connections)
       implements AutoCloseable {
-    /// Returns the default interpreter, which determines which published wheel of each package is
-    /// verified.
+    /// Returns the default interpreter. If a package publishes several wheels, asaman verifies the
+    /// one that fits this interpreter.
     public PythonInterpreter python() {
       return rebuilders.getFirst().interpreter();
     }
@@ -460,8 +461,8 @@ public final class BuildService implements AutoCloseable {
     BuildPlan firstPlan = plans.getFirst();
     BuildRequest request = firstPlan.request();
     ProgressListener listener = planner.listener();
-    BuildServerConnections connections =
-        BuildServerConnections.open(
+    RemoteBuildConnections connections =
+        RemoteBuildConnections.open(
             request.servers().equals(RemoteServerOptions.NONE)
                 ? List.of()
                 : selectServer(firstPlan).stream().toList(),

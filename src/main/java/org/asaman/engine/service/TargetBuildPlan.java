@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.asaman.engine.build.output.ReusableWheelTracker;
+import org.asaman.engine.build.output.CrossPythonWheelReuse;
 import org.asaman.engine.build.project.ProjectSdist;
-import org.asaman.engine.build.rebuild.StressTestRebuilder;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlan;
@@ -30,7 +30,7 @@ public record TargetBuildPlan(
   /// Sends the built wheels to the output folder, and tests that they can be imported.
   ///
   /// @param projects the sdists already built from local project folders
-  record ToOutput(List<ProjectSdist> projects, ReusableWheelTracker reusableWheels)
+  record ToOutput(List<ProjectSdist> projects, CrossPythonWheelReuse reusableWheels)
       implements Destination {}
 
   /// Leaves the built wheels in the cache, and tests that they can be imported.
@@ -46,7 +46,7 @@ public record TargetBuildPlan(
 
   /// Passes the wheels to a verifier, which may rebuild them. All builds run locally.
   public record ToVerifier(
-      Function<StressTestRebuilder, BuildResultHandler<PackageBuildOutcome>> handlerFactory)
+      Function<ReproducibilityTestRebuilder, BuildResultHandler<PackageBuildOutcome>> handlerFactory)
       implements Destination {}
 
   /// Returns a plan that locks the build tools of every package. Wheels are built only for the

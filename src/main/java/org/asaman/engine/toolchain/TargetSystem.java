@@ -66,9 +66,8 @@ public sealed interface TargetSystem
                 () -> SystemToolchain.detect(context.environment(), context.hostFileCache())));
   }
 
-  /// Returns a copy that takes its compilers from these conda-forge packages. If the packages
-  /// include Python, builds use only conda-forge packages, and nothing from the host or container
-  /// image.
+  /// Returns a copy that builds with the given conda-forge toolchain. If the toolchain includes
+  /// Python, builds are hermetic: they use nothing from the host or container image.
   default TargetSystem withToolchain(
       PinnedToolchain packages,
       CondaToolchainProvider conda,
@@ -108,9 +107,10 @@ public sealed interface TargetSystem
     return toolchain().map(toolchain -> toolchain.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
-  /// Returns a copy of `source` with the exact conda packages (compilers and libraries) for its
-  /// build. Takes them from `lockedPins` if present, and resolves them otherwise. By default there
-  /// are no conda packages, so `source` is returned unchanged.
+  /// Pins the conda packages (compilers and libraries) needed to build a package, and returns a
+  /// copy of `source` with those pins. Systems that do not use conda return `source` unchanged.
+  ///
+  /// @param lockedPins existing pins to reuse; if empty, the conda packages are resolved
   default SourcePackage withPinnedCondaPackages(
       SourcePackage source,
       Optional<PackagePins> lockedPins,
@@ -120,8 +120,8 @@ public sealed interface TargetSystem
     return source;
   }
 
-  /// Returns an upgrader for the conda packages (compilers and libraries) that the lock file lists
-  /// for building `source`. Returns empty unless builds use `--hermetic`.
+  /// Returns an upgrader for the conda compilers and libraries in a package's build lock entry.
+  /// Returns empty unless builds use `--hermetic`.
   default Optional<CondaPinUpgrader> pinUpgrader(
       CondaUpgradeScope scope,
       LockedPackage entry,
@@ -130,13 +130,13 @@ public sealed interface TargetSystem
     return Optional.empty();
   }
 
-  /// Throws if `file`, such as a lock file, lists conda packages that neither `source` nor the
-  /// user's settings ask for.
+  /// Throws if a pinned conda package is not needed. Each one must be required by the package being
+  /// built or by the user's settings.
   default void checkPins(
       PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {}
 
-  /// Returns those of a build's conda packages that were published after `cutoff`. The list is
-  /// empty unless builds use `--hermetic`.
+  /// Returns the build's conda packages that were published after `cutoff`. Without `--hermetic`,
+  /// always returns an empty list.
   default List<CondaPackage> packagesPublishedAfter(Instant cutoff, PackagePins pins) {
     return List.of();
   }
@@ -189,14 +189,14 @@ public sealed interface TargetSystem
     return Optional.empty();
   }
 
-  /// Returns the preinstalled compilers and libraries that builds use, on this machine or on the
-  /// workers of `cluster`. By default there are none, because builds bring their own root file
-  /// system.
+  /// Returns the preinstalled compilers and libraries that builds take from this machine or from
+  /// the remote workers. Returns `NONE` if builds run in their own root file system.
   default SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
     return SystemToolchain.NONE;
   }
 
-  /// Returns a string for cache keys that identifies which installation of Cargo a build uses.
+  /// Returns a cache key for the system that Cargo runs on. By default, the system is identified by
+  /// its Python installation.
   default String cargoCacheKey(PackagePins pins) {
     return python().fingerprint();
   }
@@ -261,8 +261,8 @@ public sealed interface TargetSystem
     return List.of();
   }
 
-  /// Returns the package names of the Linux distribution that builds run on, for hints such as `apt
-  /// install zlib1g-dev`.
+  /// Detects which Linux distribution the builds run on, and returns its table of package names.
+  /// The table is used for hints such as `apt install zlib1g-dev`.
   default DistroPackageNames packageNames() {
     return DistroPackageNames.detect(
         path -> rootfs().map(rootfs -> rootfs.rootfs().resolve(path)).orElse(Path.of(path)));

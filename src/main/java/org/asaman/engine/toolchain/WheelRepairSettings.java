@@ -14,8 +14,8 @@ public record WheelRepairSettings(Optional<String> platform, boolean strip) {
   public static final WheelRepairSettings NONE =
       new WheelRepairSettings(Optional.empty(), /* strip= */ false);
 
-  /// Returns settings that also copy shared libraries into the wheel. That step runs only if a
-  /// platform tag is set, so a missing tag becomes [#AUTO].
+  /// Returns a copy that makes auditwheel bundle shared libraries into the wheel. Bundling requires
+  /// a platform tag, which defaults to [#AUTO].
   public WheelRepairSettings withLibraryBundling() {
     return new WheelRepairSettings(platform.or(() -> Optional.of(AUTO)), strip);
   }

@@ -55,7 +55,7 @@ record DependencyEdge(
   static boolean evaluateIgnoringExtras(
       TomlTableReader table, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
-        || LockEntryConverter.evaluateMarker(
-            table, LockEntryConverter.ignoreVariable("extra", marker.get()), markers, Map.of());
+        || LockEntryRequirementFactory.evaluateMarker(
+            table, LockEntryRequirementFactory.ignoreVariable("extra", marker.get()), markers, Map.of());
   }
 }

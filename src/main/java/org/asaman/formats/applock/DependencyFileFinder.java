@@ -13,8 +13,9 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 public final class DependencyFileFinder {
   private DependencyFileFinder() {}
 
-  /// Returns the project's lock or requirements file, choosing one if there are several. If there
-  /// is none, returns the files in the `requirements` folder.
+  /// Returns the project's highest-priority dependency file, such as `uv.lock` or
+  /// `requirements.txt`. If the project has none, returns all requirements files in its
+  /// `requirements` folder.
   public static List<Path> find(Path project) {
     return findPreferred(project)
         .or(() -> findLowPriorityLock(project))
@@ -44,10 +45,10 @@ public final class DependencyFileFinder {
         : defaultFiles;
   }
 
-  /// Returns the project's lock or requirements file, ignoring the low-priority `pdm.lock` and
-  /// `Pipfile.lock`.
+  /// Finds the file that lists the project's dependencies, such as `uv.lock` or `requirements.txt`.
+  /// Does not look for `pdm.lock` or `Pipfile.lock`.
   ///
-  /// If a file is found, `asaman build` builds the packages listed there instead of the project.
+  /// If a file is found, `asaman build` builds the dependencies instead of the project itself.
   public static Optional<Path> findPreferred(Path project) {
     return findFirstLock(
             project, precedence -> precedence != LockFileAdapter.Precedence.AFTER_REQUIREMENTS)

@@ -63,7 +63,8 @@ public record DependencyFileReader(
                     () -> Marker.ANY_PLATFORM))
             .orElseGet(this::allEntries);
       } catch (AsamanException _) {
-        // The error may be in a group that the user did not ask for, so do not fail.
+        // Do not fail: the invalid lock file entry may belong to a dependency group that the user
+        // never builds.
         return allEntries();
       }
     }
@@ -172,9 +173,8 @@ public record DependencyFileReader(
         nonIndexPackages);
   }
 
-  /// If `file` is a lock read from a pipe, returns a path with the format's usual name, such as
-  /// `uv.lock`. Callers identify the package manager by that name. Other paths are returned
-  /// unchanged.
+  /// Gives a piped lock file its usual name: `/dev/stdin` may become `/dev/uv.lock`. Callers
+  /// identify the package manager by that name. Other paths are returned unchanged.
   public static Path withStandardLockName(Path file) {
     return PipedInputBuffer.capturedText(file)
         .flatMap(_ -> PackageManager.detectFormat(file))

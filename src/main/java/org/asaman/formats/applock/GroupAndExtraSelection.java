@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The dependency groups and extras to select from a lock such as `uv.lock`.
+/// The dependency groups and extras to select from a lock file such as `uv.lock`.
 ///
-/// @param forInstall true to select what an installer may download, including wheels; false to
-///   select the sources to build
+/// @param forInstall true if the packages will be installed, which allows wheels; false if they
+///   will be built from source
 /// @param groups the groups to add to the default dependencies
-/// @param allGroups true for `--all-groups`; includes groups that conflict with each other
-/// @param allExtras true for `--all-extras`; includes extras that conflict with each other
+/// @param allGroups true to select all groups, even conflicting ones
+/// @param allExtras true to select all extras, even conflicting ones
 public record GroupAndExtraSelection(
     boolean forInstall,
     Set<String> groups,
@@ -27,26 +27,26 @@ public record GroupAndExtraSelection(
 
   /// Selects the packages to build, with these groups and extras.
   public static GroupAndExtraSelection toBuild(Set<String> groups, Set<String> extras) {
-    return of(BuildOrInstall.BUILD, groups, extras);
+    return of(LockReadingPurpose.BUILD, groups, extras);
   }
 
-  /// Selects the packages that an installer installs, with these groups and extras.
+  /// Creates a selection of groups and extras for installing packages, as opposed to building them.
   static GroupAndExtraSelection toInstall(Set<String> groups, Set<String> extras) {
-    return of(BuildOrInstall.INSTALL, groups, extras);
+    return of(LockReadingPurpose.INSTALL, groups, extras);
   }
 
   private static GroupAndExtraSelection of(
-      BuildOrInstall purpose, Set<String> groups, Set<String> extras) {
+      LockReadingPurpose purpose, Set<String> groups, Set<String> extras) {
     return new GroupAndExtraSelection(
-        purpose == BuildOrInstall.INSTALL,
+        purpose == LockReadingPurpose.INSTALL,
         groups,
         extras,
         /* allGroups= */ false,
         /* allExtras= */ false);
   }
 
-  BuildOrInstall purpose() {
-    return forInstall ? BuildOrInstall.INSTALL : BuildOrInstall.BUILD;
+  LockReadingPurpose purpose() {
+    return forInstall ? LockReadingPurpose.INSTALL : LockReadingPurpose.BUILD;
   }
 
   public GroupAndExtraSelection withAllGroups() {
@@ -132,7 +132,7 @@ public record GroupAndExtraSelection(
     return names.stream().map(ProjectName::normalize).anyMatch(ProjectName.normalize(name)::equals);
   }
 
-  /// Keeps only the selected groups of `knownNames`, and normalizes their names.
+  /// Filters group names down to those in this selection, and returns them normalized.
   Set<String> filterGroups(Collection<String> knownNames) {
     return normalize(knownNames.stream().filter(this::hasGroup));
   }
@@ -145,7 +145,7 @@ public record GroupAndExtraSelection(
     return names.map(ProjectName::normalize).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Throws if a selected group or extra does not exist in the lock.
+  /// Throws if the user selected a group or extra that the application's lock file does not define.
   void requireKnownNames(
       String file, Collection<String> knownGroups, Collection<String> knownExtras) {
     requireKnownNames(file, "group", groups, knownGroups);

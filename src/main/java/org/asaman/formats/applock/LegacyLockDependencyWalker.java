@@ -18,21 +18,18 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds the packages that a project needs by walking the dependency graph of a Poetry 1 or early
-/// PDM lock. The walk is necessary because these locks put markers on dependencies, not on
-/// packages.
+/// Finds the packages that a project needs in a lock file from Poetry 1 or early PDM. These files
+/// have markers only on the edges of the dependency graph, so the graph must be walked.
 ///
-/// A package may be locked at several versions. The walk picks the highest version that all
-/// dependents allow. If that leads to a conflict, the walk includes all versions instead of
-/// backtracking.
+/// If a package is locked at several versions, the highest allowed version is chosen. If that
+/// causes a conflict, all versions are included.
 final class LegacyLockDependencyWalker {
   /// Old versions of Poetry and PDM leave these packages out of their locks, even when required.
   private static final Set<String> UNLOCKED_PACKAGES = Set.of("pip", "setuptools", "wheel");
 
-  /// The dependency graph of a lock.
+  /// The dependency graph of a `poetry.lock` or `pdm.lock`.
   ///
-  /// @param edges takes a package and the name of an extra, and returns the dependencies. The name
-  ///   `""` means no extra.
+  /// @param edges returns the dependencies for a given package and extra. Pass `""` for no extra
   record Graph(
       PyprojectDependencies project,
       Map<ProjectName, List<TomlTableReader>> packages,
@@ -48,7 +45,7 @@ final class LegacyLockDependencyWalker {
     }
   }
 
-  /// Determines which versions to follow when a package is locked at several.
+  /// Determines which versions to select when the lock file lists several versions of one package.
   private enum VersionStrategy {
     HIGHEST,
     ALL
@@ -84,7 +81,7 @@ final class LegacyLockDependencyWalker {
         reachable
             .invalidEntries()
             .add(
-                LockEntryConverter.create(
+                LockEntryRequirementFactory.create(
                     edge.table(),
                     new RequirementTarget.Invalid(
                         Optional.of(edge.name()), Optional.empty(), e.problem()),
@@ -125,10 +122,11 @@ final class LegacyLockDependencyWalker {
     }
   }
 
-  /// Returns the locked versions of a package that satisfy this dependency and all earlier ones.
+  /// Returns the locked versions of a package that satisfy all constraints seen so far, including
+  /// the one in `edge`.
   ///
-  /// If several versions remain, `pickHighest` selects the highest. Otherwise the choice is
-  /// postponed and the result is empty, because later dependencies may rule out more versions.
+  /// @param pickHighest what to do if several versions fit. If true, returns the highest. If false,
+  ///   returns an empty list and postpones the choice until more constraints are known
   private List<TomlTableReader> narrowCandidates(
       DependencyEdge edge, List<TomlTableReader> lockedEntries, boolean pickHighest) {
     List<TomlTableReader> remainingEntries =
@@ -145,8 +143,8 @@ final class LegacyLockDependencyWalker {
           remainingEntries.stream()
               .filter(entry -> highestVersion.equals(Optional.of(version(entry).withoutLocal())))
               .toList();
-      // If the versions come from different indexes, the package manager may choose by index
-      // instead of taking the highest version.
+      // If the versions come from different indexes, the package manager may prefer one index over
+      // the highest version. In that case, repeat the dependency walk and keep all versions.
       needsBacktracking |=
           lockedEntries.stream()
                   .map(entry -> entry.tableOrEmpty("source").optionalString("url"))

@@ -86,8 +86,8 @@ public interface LockFileAdapter {
   /// Returns the commands that run pip, or its equivalent, in the project's environment.
   ///
   /// @param arguments pip's arguments, quoted for a shell and with a leading space
-  List<String> pipCommands(CommandSuggestionContext shell, String arguments);
+  List<String> pipCommands(UserShellContext shell, String arguments);
 
   /// Returns a shell expression that expands to the path of the project's virtual environment.
-  String environmentExpression(CommandSuggestionContext shell);
+  String environmentExpression(UserShellContext shell);
 }

@@ -15,7 +15,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -23,8 +23,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Selects the packages for given groups and extras from a lock of any format. Also explains why
-/// the other packages were left out.
+/// Selects the packages for the given groups and extras from an application's lock file (such as
+/// `uv.lock`). Also explains why the other packages were left out.
 record LockedPackageSelector(
     Path file, ParsedLockFile contents, Supplier<Map<String, String>> markers) {
   /// Parses a TOML lock from a file or a pipe.
@@ -37,8 +37,9 @@ record LockedPackageSelector(
 
   /// Returns the requirements for the selected groups and extras.
   ///
-  /// For a build, malformed lock entries are moved to `problems`. Otherwise they stay in the
-  /// result, so that `asaman verify` can report each one.
+  /// When selecting packages to build, reports malformed entries in `problems`. When selecting
+  /// packages to install, returns malformed entries too, so that `asaman verify` can report each
+  /// one.
   RequirementsFile select(GroupAndExtraSelection selection, List<Problem> problems) {
     List<RequirementLine> requirements = new ArrayList<>();
     for (RequirementLine requirement : distinctDependencies(contents.select(selection, markers))) {
@@ -59,7 +60,7 @@ record LockedPackageSelector(
         RequirementTarget target,
         List<Hash> hashes,
         List<LockedFile> files,
-        Optional<LockedPackageIndex> index) {}
+        Optional<PackageIndexReference> index) {}
     Set<Key> seenKeys = new HashSet<>();
     return requirements.stream()
         .filter(
@@ -74,8 +75,8 @@ record LockedPackageSelector(
         .toList();
   }
 
-  /// Finds the locked packages that were not selected, and classifies each by reason: an unselected
-  /// group, an unselected extra, or a marker.
+  /// Returns the packages in the application's lock file that will be skipped, grouped by reason. A
+  /// package is skipped if the user did not request its group or extra, or if its marker is false.
   UnselectedPackages findOmissions(
       GroupAndExtraSelection selection, RequirementsFile selectedRequirements) {
     Set<String> seenPackages =
@@ -133,10 +134,10 @@ record LockedPackageSelector(
         .toList();
   }
 
-  /// Returns the packages of `widerSelection` that are not yet in `seenPackages`, and adds them to
-  /// that set.
+  /// Returns the additional packages that would be installed with more groups or extras selected.
+  /// Skips the packages in `seenPackages`, and adds the new ones to that set.
   ///
-  /// Errors are collected in `problems` instead of thrown, because the user did not ask for these
+  /// Errors are added to `problems` instead of thrown, because the user did not ask for these
   /// packages.
   private List<String> findAddedPackages(
       GroupAndExtraSelection widerSelection, Set<String> seenPackages, List<Problem> problems) {

@@ -11,16 +11,16 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Checks if some combination of groups and extras makes a marker true.
 ///
-/// @param selectableNames the normalized names that each marker variable may take, such as `cpu`
-///   and `gpu` for `extra`
-/// @param conflicts sets of mutually exclusive names
+/// @param selectableNames the possible values of each marker variable, normalized. For example,
+///   `extra` may be `cpu` or `gpu`
+/// @param conflicts sets of groups or extras that cannot be enabled together
 record MarkerSatisfiabilitySolver(
     TomlTableReader table,
     Map<String, String> markers,
     Map<String, Set<String>> selectableNames,
     List<Set<String>> conflicts) {
-  /// Limits the search for groups and extras that satisfy a marker. Beyond this limit, the marker
-  /// is assumed to be true: selecting an unneeded package is safer than missing one.
+  /// The maximum number of combinations of groups and extras to try. A marker that needs more is
+  /// assumed to be true, because selecting an unneeded package is safer than missing one.
   private static final int MAX_SOLUTIONS = 256;
 
   private static final List<Set<Assignment>> ALWAYS_TRUE = List.of(Set.of());
@@ -45,13 +45,13 @@ record MarkerSatisfiabilitySolver(
         (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
     String name = (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
     if (!selectableNames.getOrDefault(variable, Set.of()).contains(name)) {
-      return LockEntryConverter.evaluateMarker(table, comparison, markers, selectableNames)
+      return LockEntryRequirementFactory.evaluateMarker(table, comparison, markers, selectableNames)
           ? ALWAYS_TRUE
           : List.of();
     }
     return Stream.of(true, false)
         .filter(enabled ->
-            LockEntryConverter.evaluateMarker(
+            LockEntryRequirementFactory.evaluateMarker(
                 table, comparison, markers, Map.of(variable, enabled ? Set.of(name) : Set.of())))
         .map(enabled -> Set.of(new Assignment(variable, name, enabled)))
         .toList();

@@ -22,8 +22,8 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// @param section `extra NAME` or `group NAME`; empty for a main dependency
 /// @param name the package name with its extras, such as `httpx[http2]`
-/// @param versionClauses such as `>=1` and `<2`; the lock has none for a package from git, a URL or
-///   a path
+/// @param versionClauses the version constraints, such as `>=1` and `<2`. `uv.lock` omits them for
+///   git, URL and path dependencies
 record NormalizedUvRequirement(String section, String name, Optional<Set<String>> versionClauses) {
   private static final Pattern EXTRA_MARKER_PATTERN = Pattern.compile("extra == \"([^\"]*)\"");
 

@@ -40,13 +40,13 @@ public final class OutdatedLockCheck {
   /// little to detect every edit.
   public enum DetectableChanges {
     ALL,
-    /// Only added dependencies are detected. Removed ones are not, because the lock does not record
-    /// why each package is needed.
+    /// Adding a dependency to the project is detected, but removing one is not. The application's
+    /// lock file does not record why each package is needed.
     ADDITIONS,
     NOTHING
   }
 
-  /// Compares the lock in `input` with the project's declared dependencies.
+  /// Compares a lock file such as `uv.lock` with the project's declared dependencies.
   ///
   /// @param workspaceFolders the member folders from `[tool.uv.workspace]`
   public OutdatedLockCheck(
@@ -63,16 +63,17 @@ public final class OutdatedLockCheck {
               lock -> lock.compareWithManifest(input.file(), this),
               () -> compareCompiledRequirements(input.file()));
     } catch (AsamanException | IllegalArgumentException _) {
-      // Package managers accept some non-standard requirements that asaman cannot parse.
+      // Skip the check instead of failing. The project may use a non-standard requirement that its
+      // package manager accepts but asaman cannot parse.
       detectableChanges = DetectableChanges.NOTHING;
     }
   }
 
-  /// Reads the `pyproject.toml` next to a lock. Returns empty if that file is missing or overrides
-  /// dependencies.
+  /// Reads the `pyproject.toml` next to a lock file. Returns empty if `pyproject.toml` is missing
+  /// or has a setting such as `override-dependencies`.
   ///
-  /// If the result is empty or has dynamic dependencies, the lock cannot be checked, so this sets
-  /// [#detectableChanges] to `NOTHING`.
+  /// In both cases, records that the lock file cannot be checked. Also records this if the
+  /// project's dependencies are `dynamic`.
   Optional<PyprojectDependencies> readPyproject(Path lock) {
     Optional<PyprojectDependencies> project =
         PyprojectDependencies.readNextTo(lock).filter(pyproject -> !pyproject.hasOverrides());
@@ -133,7 +134,7 @@ public final class OutdatedLockCheck {
     }
   }
 
-  /// Returns the name of the file that the lock was generated from.
+  /// Returns the name of the file that declares the dependencies, such as `pyproject.toml`.
   public String manifestName() {
     return manifestName;
   }
@@ -142,7 +143,8 @@ public final class OutdatedLockCheck {
     return detectableChanges;
   }
 
-  /// Returns the settings that have changed since the lock was generated.
+  /// Returns the project settings that have changed since the lock file, such as `uv.lock`, was
+  /// generated.
   public List<String> changedSettings() {
     return List.copyOf(changedSettings);
   }
@@ -197,7 +199,7 @@ public final class OutdatedLockCheck {
             .collect(Collectors.toSet());
     if (!project.hasDynamicDependencies()) {
       entries.stream()
-          .flatMap(entry -> LockEntryConverter.nameIfValid(entry).stream())
+          .flatMap(entry -> LockEntryRequirementFactory.nameIfValid(entry).stream())
           .filter(name -> !requiredNames.contains(name))
           .forEach(name -> unneededPackages.add(name.value()));
     }
@@ -211,7 +213,8 @@ public final class OutdatedLockCheck {
     return workspaceFolders.get();
   }
 
-  /// Records that only some edits to the declared dependencies can be detected for this lock.
+  /// Records that this check is incomplete. For example, it may notice added dependencies but not
+  /// removed ones.
   void limitDetectionTo(DetectableChanges limit) {
     detectableChanges = limit;
   }

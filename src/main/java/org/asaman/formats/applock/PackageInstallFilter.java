@@ -54,7 +54,8 @@ public record PackageInstallFilter(
   /// Decides which workspace members to install, and throws if `--package` names an unknown one.
   ///
   /// Without `--package`, selects the member that contains `workingFolder`, as uv does. At the
-  /// workspace root, selects all members unless they conflict.
+  /// workspace root, selects all members, unless `uv.lock` says that they cannot be installed
+  /// together.
   public PackageInstallFilter resolveMembers(
       DependencyFileReader.ParsedFile input, Path workingFolder) {
     Map<ProjectName, Path> memberFolders =
@@ -100,9 +101,8 @@ public record PackageInstallFilter(
     return requirements.stream().filter(requirement -> requirement.appliesTo(markers)).toList();
   }
 
-  /// Returns a predicate that is true for the requirements to install.
-  ///
-  /// @param installedRequirements the result of [#selectRequirements]
+  /// Returns a predicate that tests whether a requirement is among `installedRequirements`. If this
+  /// filter excludes no dependencies, the predicate is always true.
   public Predicate<RequirementLine> toPredicate(List<RequirementLine> installedRequirements) {
     Function<RequirementLine, List<?>> toKey =
         requirement -> List.of(requirement.origin(), requirement.project());

@@ -50,8 +50,8 @@ public enum PackageManager {
         .orElseGet(() -> InlineScriptMetadata.readForLock(input).isPresent() ? UV : PIP);
   }
 
-  /// Returns the package manager that installs from this dependency file. Unlike [#of], this also
-  /// reads the `created-by` key of a `pylock.toml`.
+  /// Returns the package manager that a lock file or requirements file belongs to. For a
+  /// `pylock.toml`, takes the file's `created-by` key into account.
   public static PackageManager ownerOf(Path input) {
     String header =
         input.toString().endsWith(".toml")
@@ -80,8 +80,8 @@ public enum PackageManager {
             && manager.executableName().equals(createdBy));
   }
 
-  /// Detects a lock's format from its name or, if it is piped, from its content. Returns empty if
-  /// the file is not a lock.
+  /// Detects the format of an application's lock file by its name, such as `uv.lock`. Piped input
+  /// is detected by its content. Returns empty for any other kind of file.
   static Optional<LockFileAdapter> detectFormat(Path file) {
     return lockAdapters()
         .filter(adapter -> adapter.recognizesName(file))

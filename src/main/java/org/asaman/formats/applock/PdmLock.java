@@ -15,8 +15,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads `pdm.lock`. PDM records extras as groups, so `pyproject.toml` is needed to tell them
-/// apart.
+/// Reads `pdm.lock`. That file does not distinguish extras from dependency groups, so the names of
+/// the extras are read from `pyproject.toml`.
 record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entries)
     implements ParsedLockFile {
   private static final String DEFAULT_GROUP = "default";
@@ -53,7 +53,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
           .toRequirements(
               entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
     }
-    return LockEntryConverter.convertEntries(
+    return LockEntryRequirementFactory.convertEntries(
         entries,
         entry -> {
           List<String> entryGroups = entry.parseEach("groups", ProjectName::normalize);
@@ -62,7 +62,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                   && entry
                       .parseOptional("marker", Marker::parse)
                       .map(marker ->
-                          LockEntryConverter.evaluateMarker(entry, marker, markers.get(), Map.of()))
+                          LockEntryRequirementFactory.evaluateMarker(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -76,12 +76,14 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     roots.addAll(project.groupDependencies(selectedGroups));
     selectedGroups.forEach(name -> roots.addAll(project.extraDependencies(name)));
     return new LegacyLockDependencyWalker.Graph(
-            project, LockEntryConverter.groupByName(entries), PdmLock::dependenciesOf, markers)
+            project, LockEntryRequirementFactory.groupByName(entries), PdmLock::dependenciesOf, markers)
         .findReachable(roots);
   }
 
-  /// Returns the dependencies of a lock entry. PDM writes separate entries for `httpx` and
-  /// `httpx[http2]`. An entry with extras has dependencies only if `extra` is one of them.
+  /// Returns the dependencies of a `pdm.lock` entry.
+  ///
+  /// PDM writes separate entries for `httpx` and `httpx[http2]`. The dependencies of the second
+  /// entry are returned only if the requested extra is `http2`.
   private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String extra) {
     List<String> extras = entry.parseEach("extras", ProjectName::normalize);
     return extras.isEmpty() || extras.contains(extra)
@@ -91,12 +93,12 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryConverter.convertEntries(
+    return LockEntryRequirementFactory.convertEntries(
         entries,
         entry ->
             Optional.of(
                 toRequirement(
-                    entry, entry.parseOptional("marker", Marker::parse), BuildOrInstall.INSTALL)));
+                    entry, entry.parseOptional("marker", Marker::parse), LockReadingPurpose.INSTALL)));
   }
 
   @Override
@@ -119,7 +121,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                     Stream.concat(pyproject.groups().stream(), pyproject.extras().stream()));
     return Stream.concat(
             declaredGroups,
-            LockEntryConverter.collectNames(entries, entry -> entry.strings("groups")).stream())
+            LockEntryRequirementFactory.collectNames(entries, entry -> entry.strings("groups")).stream())
         .map(ProjectName::normalize)
         .distinct()
         .toList();
@@ -139,7 +141,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, BuildOrInstall purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockReadingPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry::has).findFirst();
     if (sourceKey.isEmpty()) {
@@ -148,14 +150,14 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
               ? entry.tables("files")
               : metadata.tableOrEmpty("files").tables(name + " " + entry.string("version"));
       return files.isEmpty()
-          ? LockEntryConverter.pinned(entry, name, List.of(), marker)
-          : LockEntryConverter.indexRelease(entry, files, marker, purpose);
+          ? LockEntryRequirementFactory.pinned(entry, name, List.of(), marker)
+          : LockEntryRequirementFactory.indexRelease(entry, files, marker, purpose);
     }
     String key = sourceKey.get();
     if (Set.of("url", "path").contains(key)
-        && LockEntryConverter.isWorkspaceProjectPath(
+        && LockEntryRequirementFactory.isWorkspaceProjectPath(
             entry.string(key).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
-      return LockEntryConverter.workspaceProject(entry, marker);
+      return LockEntryRequirementFactory.workspaceProject(entry, marker);
     }
     return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
   }

@@ -40,9 +40,9 @@ record PipCompileOutput(Path file, String text) {
     return PARTIAL_OPTION_PATTERN.matcher(text).find();
   }
 
-  /// Finds the source of this compiled file, such as `requirements.in` for `requirements.txt`.
-  /// Returns empty if the compiled file never mentions the `.in` file, or omits some of its
-  /// requirements.
+  /// Finds the `.in` file that this file was compiled from, such as `requirements.in`. Returns
+  /// empty if this file never mentions the `.in` file, or if an option such as `--no-emit-package`
+  /// left out packages.
   Optional<Path> findInputFile() {
     String inputName = String.valueOf(file.getFileName()).replaceFirst("(\\.txt)?$", ".in");
     return Optional.of(FileAccessTracker.track(file.resolveSibling(inputName)))

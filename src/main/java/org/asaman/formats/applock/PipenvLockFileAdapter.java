@@ -36,12 +36,12 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(CommandSuggestionContext shell, String arguments) {
+  public List<String> pipCommands(UserShellContext shell, String arguments) {
     return List.of(baseCommand(shell) + " run pip" + arguments);
   }
 
   @Override
-  public String environmentExpression(CommandSuggestionContext shell) {
+  public String environmentExpression(UserShellContext shell) {
     return "\"$(" + baseCommand(shell) + " --venv)\"";
   }
 
@@ -61,7 +61,7 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
         .ifPresent(pipfile -> pipfile.dependencies().forEach(lockCheck::checkLocked));
   }
 
-  private static String baseCommand(CommandSuggestionContext shell) {
+  private static String baseCommand(UserShellContext shell) {
     return shell.isInProject()
         ? "pipenv"
         : "PIPENV_PIPFILE=" + ShellTokenizer.quote(shell.project().resolve("Pipfile")) + " pipenv";

@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LocalProjectFolder;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
@@ -63,7 +63,7 @@ final class PipfileLock implements ParsedLockFile {
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
-          .map(text -> LockEntryConverter.ignoreVariable("dependency_groups", Marker.parse(text)));
+          .map(text -> LockEntryRequirementFactory.ignoreVariable("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {
@@ -194,7 +194,7 @@ final class PipfileLock implements ParsedLockFile {
   @Override
   public List<RequirementLine> allEntries() {
     return convertEntries(
-        entry -> Optional.of(toRequirement(entry, entry.marker(), BuildOrInstall.INSTALL)));
+        entry -> Optional.of(toRequirement(entry, entry.marker(), LockReadingPurpose.INSTALL)));
   }
 
   @Override
@@ -234,7 +234,7 @@ final class PipfileLock implements ParsedLockFile {
   }
 
   private RequirementLine toRequirement(
-      Entry entry, Optional<Marker> marker, BuildOrInstall purpose) {
+      Entry entry, Optional<Marker> marker, LockReadingPurpose purpose) {
     ProjectName name = ProjectName.of(entry.name());
     Optional<String> sourceKey =
         DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
@@ -259,8 +259,8 @@ final class PipfileLock implements ParsedLockFile {
         .filter(Set.of("file", "path")::contains)
         .flatMap(entry::text)
         .filter(path ->
-            LockEntryConverter.isWorkspaceProjectPath(path, editable)
-                || (purpose == BuildOrInstall.BUILD
+            LockEntryRequirementFactory.isWorkspaceProjectPath(path, editable)
+                || (purpose == LockReadingPurpose.BUILD
                     && !path.contains("://")
                     && DirectUrlLockEntry.parseArchive(path, file, name, marker).isEmpty()))
         .isPresent()) {
@@ -273,7 +273,7 @@ final class PipfileLock implements ParsedLockFile {
                   .flatMap(location -> LocalProjectFolder.resolve(location, editable, file))));
     }
     Optional<RequirementTarget> buildableTarget =
-        purpose == BuildOrInstall.INSTALL
+        purpose == LockReadingPurpose.INSTALL
             ? Optional.empty()
             : entry
                 .text(sourceKey.get())
@@ -301,7 +301,7 @@ final class PipfileLock implements ParsedLockFile {
 
   /// Looks up a package index by name in the lock's `_meta.sources`. If `name` is empty, returns
   /// the first index.
-  private Optional<LockedPackageIndex> findIndex(Optional<String> name) {
+  private Optional<PackageIndexReference> findIndex(Optional<String> name) {
     JsonNode source =
         meta.path("sources")
             .valueStream()
@@ -309,7 +309,7 @@ final class PipfileLock implements ParsedLockFile {
                 candidate -> name.isEmpty() || candidate.path("name").stringValueOpt().equals(name))
             .findFirst()
             .orElse(JSON.missingNode());
-    return LockedPackageIndex.of(
+    return PackageIndexReference.of(
         source.path("url").stringValueOpt(), name.or(() -> source.path("name").stringValueOpt()));
   }
 

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -20,9 +20,9 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Reads `poetry.lock`, and selects the packages for the requested groups and extras. The `main`
 /// group is always selected.
 ///
-/// @param project supplies the `pyproject.toml`, which only Poetry 1 locks need
-/// @param fileKeys maps each normalized package name to its spelling in the `[metadata.files]`
-///   table of old locks
+/// @param project supplies `pyproject.toml`; needed only if Poetry 1 wrote the lock file
+/// @param fileKeys the keys of the legacy `[metadata.files]` table by normalized package name, such
+///   as `PyYAML` for `pyyaml`
 record PoetryLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
@@ -45,7 +45,7 @@ record PoetryLock(
     return new PoetryLock(
         root,
         entries,
-        LockEntryConverter.groupByName(entries),
+        LockEntryRequirementFactory.groupByName(entries),
         version.matches("1\\..|2\\.0"),
         () -> PyprojectDependencies.readNextTo(file),
         metadata.tableOrEmpty("files").keys().stream()
@@ -64,7 +64,7 @@ record PoetryLock(
       return selectFromPoetry1(selection, markers);
     }
     Map<String, Set<String>> selectedExtras = Map.of("extra", selection.filterExtras(knownExtras));
-    return LockEntryConverter.convertEntries(
+    return LockEntryRequirementFactory.convertEntries(
         entries,
         entry -> {
           List<Optional<Marker>> groupMarkers =
@@ -75,14 +75,14 @@ record PoetryLock(
           if (!groupMarkers.isEmpty()
               && selection.equals(GroupAndExtraSelection.BUILD_DEFAULTS)
               && !entry.isTrue("optional")) {
-            // Keep the marker on the requirement, so that generated requirements files can include
-            // it.
+            // Preserve the package's environment marker, so that it appears in generated
+            // requirements files.
             Optional<Marker> mainMarker = groupMarkers.getFirst();
-            return LockEntryConverter.convertWithMarker(
+            return LockEntryRequirementFactory.convertWithMarker(
                 entry,
                 mainMarker,
                 markers,
-                () -> toRequirement(entry, mainMarker, BuildOrInstall.BUILD));
+                () -> toRequirement(entry, mainMarker, LockReadingPurpose.BUILD));
           }
           boolean isNeeded =
               groupMarkers.stream()
@@ -92,7 +92,7 @@ record PoetryLock(
                               ? new MarkerSatisfiabilitySolver(
                                       entry, markers.get(), selectedExtras, List.of())
                                   .isSatisfiable(marker.get())
-                              : LockEntryConverter.evaluateMarker(
+                              : LockEntryRequirementFactory.evaluateMarker(
                                   entry, marker.get(), markers.get(), selectedExtras)));
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -112,7 +112,7 @@ record PoetryLock(
             .orElseGet(() -> new ReachableLockEntries(new HashSet<>(entries), new ArrayList<>()));
     Set<ProjectName> extraPackages = selector.packagesOfSelectedExtras(root.tableOrEmpty("extras"));
     List<RequirementLine> requirements =
-        LockEntryConverter.convertEntries(
+        LockEntryRequirementFactory.convertEntries(
             entries,
             entry ->
                 reachable.entries().contains(entry)
@@ -125,11 +125,11 @@ record PoetryLock(
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryConverter.convertEntries(
+    return LockEntryRequirementFactory.convertEntries(
         entries,
         entry ->
             Optional.of(
-                toRequirement(entry, markerForGroup(entry, MAIN_GROUP), BuildOrInstall.INSTALL)));
+                toRequirement(entry, markerForGroup(entry, MAIN_GROUP), LockReadingPurpose.INSTALL)));
   }
 
   @Override
@@ -137,7 +137,7 @@ record PoetryLock(
     List<String> groups =
         isPoetry1
             ? project.get().map(PyprojectDependencies::groups).orElse(List.of())
-            : LockEntryConverter.collectNames(entries, PoetryLock::groupsOf);
+            : LockEntryRequirementFactory.collectNames(entries, PoetryLock::groupsOf);
     return groups.stream().filter(group -> !group.equals(MAIN_GROUP)).toList();
   }
 
@@ -163,21 +163,21 @@ record PoetryLock(
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, BuildOrInstall purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockReadingPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.optionalString("type").orElse("");
     if (type.equals("directory")
-        && LockEntryConverter.isWorkspaceProjectPath(
+        && LockEntryRequirementFactory.isWorkspaceProjectPath(
             source.string("url"), entry.isTrue("develop"))) {
-      return LockEntryConverter.workspaceProject(entry, marker);
+      return LockEntryRequirementFactory.workspaceProject(entry, marker);
     }
     if (DIRECT_SOURCE_TYPES.contains(type)) {
       return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
     }
-    return LockEntryConverter.withIndex(
-        LockedPackageIndex.of(source.optionalString("url"), source.optionalString("reference")),
-        LockEntryConverter.indexRelease(entry, filesOf(entry, name), marker, purpose));
+    return LockEntryRequirementFactory.withIndex(
+        PackageIndexReference.of(source.optionalString("url"), source.optionalString("reference")),
+        LockEntryRequirementFactory.indexRelease(entry, filesOf(entry, name), marker, purpose));
   }
 
   /// Returns the wheels and sdists of a locked package. Old locks (format 1.x) put all versions of

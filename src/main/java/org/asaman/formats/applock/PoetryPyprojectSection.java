@@ -21,7 +21,7 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
 
   @Override
   public Optional<ProjectName> name() {
-    return LockEntryConverter.nameIfValid(poetryTable());
+    return LockEntryRequirementFactory.nameIfValid(poetryTable());
   }
 
   @Override

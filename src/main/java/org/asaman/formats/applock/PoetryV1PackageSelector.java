@@ -30,8 +30,8 @@ record PoetryV1PackageSelector(
                     mainDependencies.stream(),
                     project.groupDependencies(selection.filterGroups(project.groups())).stream())
                 .toList());
-    // Installing only the main dependencies may pick higher versions, because the groups no longer
-    // constrain them. Include those versions too.
+    // A dependency group can force a package to a lower version. An install without groups would
+    // use a higher version, so include that version too.
     if (selection.allGroups()) {
       reachable.entries().addAll(graph.findReachable(mainDependencies).entries());
     }
@@ -49,7 +49,7 @@ record PoetryV1PackageSelector(
     while (!queue.isEmpty()) {
       ProjectName name = queue.remove();
       if (names.add(name)) {
-        LockEntryConverter.collectNames(
+        LockEntryRequirementFactory.collectNames(
                 packages.getOrDefault(name, List.of()),
                 entry -> entry.tableOrEmpty("dependencies").keys())
             .forEach(key -> ProjectName.tryParse(key).ifPresent(queue::add));

@@ -15,7 +15,8 @@ public record PoetryVersionConstraint(List<VersionSpecifierSet> alternatives) {
   private static final Pattern CARET_OR_TILDE_PATTERN =
       Pattern.compile("([~^])(\\d{1,9}(?:\\.\\d{1,9}){0,2}).*");
 
-  /// Parses a constraint. An invalid one allows every version, so that no package is missed.
+  /// Parses a constraint. Treats invalid text as "any version", so that a parse error never causes
+  /// a dependency to be skipped.
   public static PoetryVersionConstraint parse(String text) {
     try {
       return new PoetryVersionConstraint(

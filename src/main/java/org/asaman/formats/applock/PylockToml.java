@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -43,23 +43,24 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     Map<String, Set<String>> extrasAndGroups =
         Map.of(
             "extras", selection.filterExtras(root.strings("extras")), "dependency_groups", groups);
-    return LockEntryConverter.convertEntries(
+    return LockEntryRequirementFactory.convertEntries(
         root.tables("packages"),
         entry -> {
           Optional<Marker> marker = entry.parseOptional("marker", Marker::parse);
-          // Keep a platform marker on the requirement, so that generated requirements files can
-          // include it. Markers that test extras or groups are evaluated below instead.
+          // Copy a marker such as `sys_platform == "linux"` into the requirement, so that it
+          // appears in generated requirements files. A marker that tests extras or groups is
+          // evaluated below and then dropped.
           if (marker.isEmpty()
               || (!selection.forInstall()
                   && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
-            return LockEntryConverter.convertWithMarker(
+            return LockEntryRequirementFactory.convertWithMarker(
                 entry, marker, markers, () -> toRequirement(entry, marker, selection.purpose()));
           }
           boolean isNeeded =
               selection.hasAllGroupsOrExtras()
                   ? new MarkerSatisfiabilitySolver(entry, markers.get(), extrasAndGroups, List.of())
                       .isSatisfiable(marker.get())
-                  : LockEntryConverter.evaluateMarker(
+                  : LockEntryRequirementFactory.evaluateMarker(
                       entry, marker.get(), markers.get(), extrasAndGroups);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -69,12 +70,12 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryConverter.convertEntries(
+    return LockEntryRequirementFactory.convertEntries(
         root.tables("packages"),
         entry ->
             Optional.of(
                 toRequirement(
-                    entry, entry.parseOptional("marker", Marker::parse), BuildOrInstall.INSTALL)));
+                    entry, entry.parseOptional("marker", Marker::parse), LockReadingPurpose.INSTALL)));
   }
 
   @Override
@@ -83,7 +84,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, BuildOrInstall purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockReadingPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     List<TomlTableReader> sdist = entry.optionalTable("sdist").stream().toList();
     List<TomlTableReader> files =
@@ -95,24 +96,24 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     if (entry
         .optionalTable("directory")
         .filter(directory ->
-            LockEntryConverter.isWorkspaceProjectPath(
+            LockEntryRequirementFactory.isWorkspaceProjectPath(
                 directory.string("path"), directory.isTrue("editable")))
         .isPresent()) {
-      return LockEntryConverter.workspaceProject(entry, marker);
+      return LockEntryRequirementFactory.workspaceProject(entry, marker);
     }
     if (files.isEmpty()) {
-      return purpose == BuildOrInstall.BUILD && entry.has("archive")
+      return purpose == LockReadingPurpose.BUILD && entry.has("archive")
           ? toArchiveRequirement(entry.table("archive"), name, marker)
           : new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
     }
-    return LockEntryConverter.withIndex(
-        LockedPackageIndex.of(entry.optionalString("index"), Optional.empty()),
-        LockEntryConverter.pinnedWithFiles(
+    return LockEntryRequirementFactory.withIndex(
+        PackageIndexReference.of(entry.optionalString("index"), Optional.empty()),
+        LockEntryRequirementFactory.pinnedWithFiles(
             entry,
             name,
             files,
             file ->
-                purpose == BuildOrInstall.INSTALL || sdist.contains(file)
+                purpose == LockReadingPurpose.INSTALL || sdist.contains(file)
                     ? requireStrongHashes(file, name)
                     : readStrongHashes(file),
             marker,
@@ -158,7 +159,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
                 marker)
             : new RequirementTarget.Url(
                 Optional.of(name), new TreeSet<>(), archive.httpUrl("url"), marker);
-    return LockEntryConverter.create(archive, target, hashes);
+    return LockEntryRequirementFactory.create(archive, target, hashes);
   }
 
   @Override

@@ -16,8 +16,8 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// The dependencies that a `pyproject.toml` declares, in standard and tool-specific tables.
 record PyprojectDependencies(TomlTableReader root) {
-  /// Reads the `pyproject.toml` next to a lock. Returns empty if it is missing or declares no
-  /// project.
+  /// Reads the `pyproject.toml` next to a lock file such as `poetry.lock`. Returns empty if
+  /// `pyproject.toml` is missing or declares no project.
   static Optional<PyprojectDependencies> readNextTo(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
         .filter(FileAccessTracker::isRegularFile)
@@ -52,7 +52,7 @@ record PyprojectDependencies(TomlTableReader root) {
   }
 
   Optional<ProjectName> name() {
-    return LockEntryConverter.nameIfValid(projectTable())
+    return LockEntryRequirementFactory.nameIfValid(projectTable())
         .or(() -> toolSections().flatMap(tool -> tool.name().stream()).findFirst());
   }
 
@@ -126,8 +126,8 @@ record PyprojectDependencies(TomlTableReader root) {
     return root.tableOrEmpty("project");
   }
 
-  /// Returns the section of every package manager, such as `[tool.poetry]` and `[tool.pdm]`,
-  /// regardless of which one wrote the lock.
+  /// Returns the sections of all supported package managers, such as `[tool.poetry]` and
+  /// `[tool.pdm]`.
   private Stream<PyprojectToolSection> toolSections() {
     return PackageManager.lockAdapters()
         .map(format -> format.pyprojectSection(root))

@@ -18,8 +18,8 @@ interface PyprojectToolSection {
     return Optional.empty();
   }
 
-  /// Returns true if this section has a setting such as uv's `override-dependencies`. The lock may
-  /// then differ from the declared requirements.
+  /// Returns true if this section overrides dependencies, as uv's `override-dependencies` does. The
+  /// locked versions may then violate the requirements in `pyproject.toml`.
   default boolean hasOverrides() {
     return false;
   }
@@ -45,8 +45,8 @@ interface PyprojectToolSection {
     return List.of();
   }
 
-  /// A group can be defined both in this section and in `[dependency-groups]`. Returns true if this
-  /// section's dependencies come first when the two lists are merged.
+  /// Decides the merge order for a group that is defined both under `[tool.*]` and in
+  /// `[dependency-groups]`. Returns true if the dependencies from `[tool.*]` come first.
   default boolean precedesStandardGroups() {
     return false;
   }

@@ -24,16 +24,16 @@ record ReachableLockEntries(Set<TomlTableReader> entries, List<RequirementLine> 
     try {
       step.run();
     } catch (AsamanException e) {
-      invalidEntries.add(LockEntryConverter.invalid(entry, e));
+      invalidEntries.add(LockEntryRequirementFactory.invalid(entry, e));
     }
   }
 
-  /// Converts the lock entries in `candidates` to requirements, skipping those that the project
-  /// does not depend on. Appends [#invalidEntries] to the result.
+  /// Converts lock entries to requirements, skipping those that the project does not depend on.
+  /// Malformed entries are included at the end, so that they can be reported.
   List<RequirementLine> toRequirements(
       List<TomlTableReader> candidates, Function<TomlTableReader, RequirementLine> converter) {
     return Stream.concat(
-            LockEntryConverter.convertEntries(
+            LockEntryRequirementFactory.convertEntries(
                 candidates, entry -> Optional.of(entry).filter(entries::contains).map(converter))
                 .stream(),
             invalidEntries.stream())

@@ -9,12 +9,13 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// The packages of a lock or requirements file that were not selected, grouped by reason. Each
-/// package is a string such as `idna 3.7`.
+/// The packages in a dependency file that are skipped, for example because their group or extra was
+/// not requested. Each package is a string such as `idna 3.7`.
 ///
-/// @param unselectedGroups the groups that were left out; empty if they would add no package
-/// @param uvDefaultGroups the unselected groups that a plain `uv sync` would install
-/// @param localProjects dependencies in local folders, which the build skips
+/// @param unselectedGroups the names of the skipped groups; empty if they contain no additional
+///   packages
+/// @param uvDefaultGroups the skipped groups that a plain `uv sync` would install
+/// @param localProjects the dependencies that are skipped because they are local folders
 public record UnselectedPackages(
     List<String> unselectedGroups,
     List<String> uvDefaultGroups,

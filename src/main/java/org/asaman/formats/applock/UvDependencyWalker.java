@@ -34,15 +34,15 @@ final class UvDependencyWalker {
   /// example, `extra-3-app-gpu` is the `gpu` extra of `app`.
   private final Set<String> activeItems = new HashSet<>();
 
-  /// If true, follow every dependency that some combination of the enabled extras and groups needs.
-  /// This is set for `--all-extras`, `--all-groups` and conflicting extras or groups.
+  /// If true, a dependency's marker only has to match some subset of the enabled extras and groups.
+  /// This is used when they may be mutually exclusive, as with `--all-extras`.
   private boolean matchAnySubset;
 
   UvDependencyWalker(UvLock lock, Map<String, String> markers, GroupAndExtraSelection selection) {
     this.lock = lock;
     this.markers = markers;
     this.selection = selection;
-    packages = LockEntryConverter.groupByName(lock.entries());
+    packages = LockEntryRequirementFactory.groupByName(lock.entries());
     conflicts =
         lock.root().tableLists("conflicts").stream()
             .map(items ->
@@ -105,7 +105,7 @@ final class UvDependencyWalker {
     // With --package, a member's group shadows the workspace root's group of the same name.
     List<String> shadowedGroups =
         lock.isMemberSubset()
-            ? LockEntryConverter.collectNames(lock.memberEntries(), UvLock::groupNames)
+            ? LockEntryRequirementFactory.collectNames(lock.memberEntries(), UvLock::groupNames)
             : List.of();
     lock.rootGroups().keys().stream()
         .filter(group -> selection.hasGroup(group) && !shadowedGroups.contains(group))
@@ -161,18 +161,18 @@ final class UvDependencyWalker {
     return matchAnySubset
         ? new MarkerSatisfiabilitySolver(entry, markers, Map.of("extra", activeItems), conflicts)
             .isSatisfiable(marker)
-        : LockEntryConverter.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
+        : LockEntryRequirementFactory.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
   }
 
-  /// Returns the lock entry that a dependency refers to in this environment, or several if the lock
-  /// is ambiguous.
+  /// Finds the `[[package]]` entry of a dependency in `uv.lock`. Returns several entries if
+  /// version, source and markers do not narrow the choice to one.
   private List<TomlTableReader> resolveEntries(TomlTableReader dependency) {
     ProjectName name = name(dependency);
     Optional<Version> version = dependency.parseOptional("version", Version::parse);
     List<TomlTableReader> candidates =
         packages.getOrDefault(name, List.of()).stream()
             .filter(entry ->
-                version.isEmpty() || LockEntryConverter.versionIfValid(entry).equals(version))
+                version.isEmpty() || LockEntryRequirementFactory.versionIfValid(entry).equals(version))
             .toList();
     if (candidates.size() > 1) {
       candidates =

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -36,7 +36,7 @@ record UvLock(
     implements ParsedLockFile {
   private static final Set<String> FOLDER_SOURCE_KEYS = Set.of("editable", "virtual", "directory");
 
-  record CacheKey(TomlTableReader entry, BuildOrInstall purpose) {}
+  record CacheKey(TomlTableReader entry, LockReadingPurpose purpose) {}
 
   static UvLock of(TomlTableReader root) {
     long version = root.optionalNumber("version").orElse(0);
@@ -56,7 +56,7 @@ record UvLock(
     TomlTableReader groups =
         memberEntries().stream()
             .filter(member ->
-                LockEntryConverter.isWorkspaceProjectPath(
+                LockEntryRequirementFactory.isWorkspaceProjectPath(
                     sourcePath(member), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
@@ -83,15 +83,15 @@ record UvLock(
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryConverter.convertEntries(
-        entries, entry -> Optional.of(toRequirement(entry, BuildOrInstall.INSTALL)));
+    return LockEntryRequirementFactory.convertEntries(
+        entries, entry -> Optional.of(toRequirement(entry, LockReadingPurpose.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
     return Stream.concat(
             rootGroups.keys().stream(),
-            LockEntryConverter.collectNames(memberEntries(), UvLock::groupNames).stream())
+            LockEntryRequirementFactory.collectNames(memberEntries(), UvLock::groupNames).stream())
         .toList();
   }
 
@@ -105,7 +105,7 @@ record UvLock(
   }
 
   List<String> optionalExtras() {
-    return LockEntryConverter.collectNames(memberEntries(), UvLock::extraNames);
+    return LockEntryRequirementFactory.collectNames(memberEntries(), UvLock::extraNames);
   }
 
   /// Returns the folder of each workspace member, with symlinks resolved.
@@ -208,9 +208,9 @@ record UvLock(
         ? FOLDER_SOURCE_KEYS.stream()
             .anyMatch(key ->
                 source.isString(key)
-                    && LockEntryConverter.isWorkspaceProjectPath(
+                    && LockEntryRequirementFactory.isWorkspaceProjectPath(
                         source.string(key), /* editable= */ false))
-        : LockEntryConverter.nameIfValid(entry).filter(members::contains).isPresent();
+        : LockEntryRequirementFactory.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
   /// Returns true if the entry's only source is a local folder.
@@ -219,33 +219,33 @@ record UvLock(
     return !sourceKeys.isEmpty() && FOLDER_SOURCE_KEYS.containsAll(sourceKeys);
   }
 
-  private RequirementLine toRequirement(TomlTableReader entry, BuildOrInstall purpose) {
+  private RequirementLine toRequirement(TomlTableReader entry, LockReadingPurpose purpose) {
     return requirementCache.computeIfAbsent(
         new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
   }
 
-  private static RequirementLine parseRequirement(TomlTableReader entry, BuildOrInstall purpose) {
+  private static RequirementLine parseRequirement(TomlTableReader entry, LockReadingPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
     // Treat every local folder like a workspace project: there is no published wheel or sdist to
     // verify or build.
     if (hasFolderSource(entry)) {
-      return LockEntryConverter.workspaceProject(entry, Optional.empty());
+      return LockEntryRequirementFactory.workspaceProject(entry, Optional.empty());
     }
     if (!source.has("registry")) {
       return new DirectUrlLockEntry(entry, name, Optional.empty()).toRequirement(purpose);
     }
     List<TomlTableReader> files = new ArrayList<>(entry.optionalTable("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
-    if (purpose == BuildOrInstall.BUILD) {
-      // uv records no hashes for a flat (--find-links) index, so drop those files. The user must
-      // pass --no-hash to build such a package.
+    if (purpose == LockReadingPurpose.BUILD) {
+      // Files from a `--find-links` index have no hash in `uv.lock`. Ignore them instead of failing
+      // here, so that the user can still build the package with `--no-hash`.
       boolean sdistLacksHash = entry.has("sdist") && !entry.table("sdist").has("hash");
       files.removeIf(file -> sdistLacksHash || !file.has("hash"));
     }
-    return LockEntryConverter.withIndex(
-        LockedPackageIndex.of(source.optionalString("registry"), Optional.empty()),
-        LockEntryConverter.pinnedWithFiles(
+    return LockEntryRequirementFactory.withIndex(
+        PackageIndexReference.of(source.optionalString("registry"), Optional.empty()),
+        LockEntryRequirementFactory.pinnedWithFiles(
             entry, name, files, file -> requireHash(file, name), Optional.empty(), purpose));
   }
 

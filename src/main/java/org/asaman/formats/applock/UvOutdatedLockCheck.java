@@ -55,8 +55,9 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
                     NormalizedUvRequirement.fromLocked(member, lockCheck.markers());
                 Set<NormalizedUvRequirement> declaredRequirements =
                     NormalizedUvRequirement.fromDeclared(project.root(), lockCheck.markers());
-                // A group can have its own requires-python. uv then adds markers in the lock that
-                // would look like changes, so do not compare groups.
+                // Skip dependency groups if they may have their own `requires-python`. uv turns
+                // that setting into markers in `uv.lock`, so the groups would seem to differ from
+                // `pyproject.toml`.
                 if (project.root().tableAt("tool.uv").has("dependency-groups")) {
                   lockedRequirements.removeIf(NormalizedUvRequirement::isInGroup);
                   declaredRequirements.removeIf(NormalizedUvRequirement::isInGroup);
@@ -80,8 +81,10 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
         .forEach(requirement -> lockCheck.addUnneeded(requirement.name()));
   }
 
-  /// Compares a workspace member's `pyproject.toml` with the locked package versions. This is the
-  /// fallback for `uv lock --preview`, which stores no copy of the declared requirements.
+  /// Checks a workspace member's `pyproject.toml` against the package versions in `uv.lock`.
+  ///
+  /// Normally `uv.lock` holds a copy of the declared requirements to compare with. This method is
+  /// for files written by `uv lock --preview`, which lack that copy.
   private void compareWithoutMetadata(TomlTableReader member, PyprojectDependencies project) {
     List<TomlTableReader> lockedDependencies = new ArrayList<>(member.tables("dependencies"));
     for (TomlTableReader table :

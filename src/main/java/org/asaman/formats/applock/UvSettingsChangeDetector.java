@@ -56,8 +56,8 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
                 lock.root().tableAt("options").optionalString("resolution-mode").orElse("highest")
                     ::equals)
             .orElse(true));
-    // `uv lock --preview` omits the `metadata` tables, and also unused constraints and overrides.
-    // So compare the following settings only if the lock has `metadata`.
+    // `uv lock --preview` leaves unused constraints and overrides out of uv.lock, so they would
+    // wrongly appear changed. Skip these checks for such a file, which has no `metadata` tables.
     if (lock.memberEntries().stream().anyMatch(member -> member.has("metadata"))) {
       upToDateBySetting.put(
           "constraint-dependencies",
@@ -95,8 +95,8 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
                     .parseOptional("requires-python", VersionSpecifierSet::parse)
                     .stream())
             .reduce(VersionSpecifierSet::and);
-    // Skip the comparison if a member's pyproject.toml is missing, as in a Docker build that has
-    // copied only the root's.
+    // If a workspace member's pyproject.toml is missing, assume that `requires-python` is
+    // unchanged. Docker builds often copy only the root pyproject.toml.
     return declaredRange.isEmpty()
         || members.size() < lock.memberEntries().size()
         || lock.requiresPython().isEmpty()
@@ -141,13 +141,13 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
         .collect(Collectors.toSet());
   }
 
-  /// Returns true if the lock agrees with the git references and indexes in `[tool.uv.sources]`.
-  /// Skips the check in a workspace with several members, because each member may override a
-  /// source.
+  /// Returns true if `uv.lock` uses the git references and indexes that `[tool.uv.sources]`
+  /// declares. Always returns true for a workspace with several members, because each member can
+  /// override that table.
   private boolean matchesSources(TomlTableReader uvSettings) {
     TomlTableReader sources = uvSettings.tableOrEmpty("sources");
     Map<ProjectName, List<TomlTableReader>> entries =
-        LockEntryConverter.groupByName(lock.entries());
+        LockEntryRequirementFactory.groupByName(lock.entries());
     return lock.memberEntries().size() > 1
         || sources.keys().stream()
             .filter(name -> sources.isTable(name) && isDirectDependency(ProjectName.of(name)))

@@ -74,10 +74,11 @@ enum ArchiveFormat {
     }
   }
 
-  /// Returns an allocator that limits the total memory requested by the xz decoder.
+  /// Returns an allocator that limits the total memory requested by the xz decoder. A malicious
+  /// file can have many tiny blocks that each request a large buffer.
   ///
-  /// A malicious file can have many tiny blocks that each request a large dictionary. A normal file
-  /// requests about as much memory as it unpacks, so the limit on the unpacked size is reused here.
+  /// The limit is the archive's maximum unpacked size. That is enough for a normal file, whose
+  /// buffers add up to about its unpacked size.
   private static ArrayCache limitAllocations(ArchiveReadContext context) {
     return new ArrayCache() {
       private long allocatedBytes = -1024L * MAX_XZ_MEMORY_KIB;

@@ -18,9 +18,8 @@ public interface ArchiveMemberSink {
 
   /// Receives a symlink, which may be dangling.
   ///
-  /// In a source archive, `target` is relative, and has `..` only at its start. A symlink below
-  /// `demo-1.0/` never points outside that folder. In a root file system, a symlink may point
-  /// anywhere.
+  /// For a source archive, `target` is already validated: it is relative, and stays inside the
+  /// top-level folder, such as `demo-1.0/`. For a root file system, `target` may point anywhere.
   void symlink(String path, String target);
 
   /// Receives a tar member's mode, owner and timestamp. Called just before [#file], [#directory] or

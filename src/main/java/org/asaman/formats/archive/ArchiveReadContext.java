@@ -25,11 +25,11 @@ record ArchiveReadContext(
   /// Rejects a symlink that could point outside its top-level folder, such as `demo-1.0/`. Returns
   /// the normalized target: `./a//b` becomes `a/b`.
   ///
-  /// `..` is allowed only at the start. `../a` is safe to check by counting, because a member's
-  /// parents are never symlinks. `a/../b` is rejected, because `a` could be a symlink.
+  /// A target like `a/../b` is rejected, because `a` could itself be a symlink. A target like
+  /// `../b` has no such risk, because the link's parent folders are never symlinks.
   ///
-  /// In a root file system, symlinks are resolved as in a `chroot` and cannot escape. Any
-  /// well-formed target is then returned unchanged.
+  /// If the archive is a root file system, any well-formed target is returned unchanged. Such
+  /// symlinks are resolved as in a `chroot`, and cannot escape.
   String validateLinkTarget(String path, String target) {
     boolean isRootfs = validationMode == ArchiveValidationMode.ROOTFS;
     rejectIf(

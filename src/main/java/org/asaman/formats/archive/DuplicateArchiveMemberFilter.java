@@ -11,8 +11,8 @@ import org.asaman.formats.digest.Digest;
 /// the same content and mode, because every tool then extracts the same file. Only the first copy
 /// is extracted.
 ///
-/// Duplicates are rare, so the first pass over the archive hashes only the later copies. If there
-/// are any, a second pass calls [#file] to compare the first copies with those hashes.
+/// To save time, a file is hashed only when its path repeats. An archive with duplicates must
+/// therefore be read a second time, to hash the first copies too.
 final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
   private final ArchiveReadContext context;
   private final Map<String, Long> modesByPath = new HashMap<>();
@@ -22,8 +22,9 @@ final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
     this.context = context;
   }
 
-  /// Returns true the first time that `path` is seen. For a duplicate, reads `content` and records
-  /// its hash. Throws if the copies have different modes, or if two recorded hashes differ.
+  /// Returns true the first time that `path` is seen. A duplicate is hashed, so that it can be
+  /// compared with the first copy later. Throws if a duplicate has a different file mode, or if two
+  /// duplicates differ in content.
   boolean isFirstOccurrence(String path, long mode, InputStream content) throws IOException {
     Long firstMode = modesByPath.putIfAbsent(path, mode);
     if (firstMode == null) {

@@ -89,8 +89,8 @@ record TarHeader(
     return (metadata.mode() & 0111) != 0;
   }
 
-  /// Returns the modification time in seconds since 1970, as text. A negative time becomes "before
-  /// 1970" and is not validated, because other tar tools accept malformed negative times.
+  /// Returns the modification time in seconds since 1970, as text. Returns "before 1970" for any
+  /// negative value, even a malformed one, because other tar tools accept those too.
   private static String parseMtime(byte[] block, String path, ArchiveReadContext context) {
     return block[136] == (byte) 0xff
         ? "before 1970"

@@ -50,8 +50,10 @@ final class TarReader {
     read(tar, maxBytes, context, sink, Optional.empty());
   }
 
-  /// Passes each member of an uncompressed tar stream to `sink`. Duplicate files are checked by
-  /// `duplicateFilter` if it is present, and rejected otherwise.
+  /// Passes each member of an uncompressed tar stream to `sink`.
+  ///
+  /// @param duplicateFilter skips identical copies of a file. Without a filter, any duplicate file
+  ///   is an error
   static void read(
       InputStream tar,
       long maxBytes,

@@ -17,8 +17,8 @@ public final class ZipTimestampCopier {
 
   private ZipTimestampCopier() {}
 
-  /// Copies the ZIP file `archive` to `target`, changing only the timestamps. If `reference` has a
-  /// member with the same name, its timestamp is used.
+  /// Copies the ZIP file `archive` to `target`. Each entry gets the timestamp of the same-named
+  /// entry in the ZIP file `reference`, if there is one.
   public static void copy(Path archive, Path reference, Path target) throws IOException {
     Map<String, Integer> timesByName = new HashMap<>();
     try (ZipArchive referenceZip = ZipArchive.open(reference, ArchiveLimits.DEFAULT)) {

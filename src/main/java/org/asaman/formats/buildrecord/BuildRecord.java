@@ -88,9 +88,10 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       SortedMap<String, String> environment,
       Optional<Repair> repair,
       Optional<List<String>> wraps) {
-    /// Returns a short hash of the build inputs, leaving out those that vary by machine. Never
-    /// change how it is computed: `asaman sync` saves the hash in users' projects, and compares it
-    /// in later runs.
+    /// Returns a short hash of the build inputs that are the same on every machine.
+    ///
+    /// Never change how the hash is computed. `asaman sync` saves it in users' projects, and those
+    /// saved hashes would stop matching.
     public String lockedInputsDigest() {
       List<?> parts =
           List.of(
@@ -137,8 +138,9 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   /// A build requirement, resolved to the wheel that was installed.
   ///
-  /// @param from `index` if the wheel was downloaded, or `source` if asaman built it. The values
-  ///   `seed` and `allowed` mark a download that the user exempted from `--build-deps=source`
+  /// @param from the wheel's origin: `index` (downloaded), `source` (built by asaman), `seed`
+  ///   (downloaded to break a dependency cycle) or `allowed` (downloaded because of
+  ///   `--allow-binary`)
   public record Requirement(
       String name, String version, String filename, String sha256, String from) {}
 
@@ -169,14 +171,14 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   /// Details that may differ between independent builds of the same wheel.
   ///
-  /// @param interpreter a hash of the Python's properties that can affect a wheel
+  /// @param interpreter a fingerprint of the Python interpreter
   /// @param path the build's `PATH` variable
   /// @param asOf the `--exclude-newer` date for resolving build requirements
   /// @param asOfReason why that date was chosen
   /// @param undated the build requirements that have no upload time on the index
   /// @param rawSha256 the hash of the wheel before asaman repacked it
   /// @param remarks warnings about the wheel
-  /// @param built the wheel's file name before auditwheel ran, if it did
+  /// @param built the wheel's original file name; present only if auditwheel processed the wheel
   /// @param stripped the binaries whose symbols were stripped
   public record Run(
       String program,

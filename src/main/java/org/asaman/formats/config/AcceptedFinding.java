@@ -14,11 +14,13 @@ public record AcceptedFinding(
     QUICK,
     REBUILD,
     REPOSITORY,
-    /// Compares a release with the previous release of the package (`asaman verify --since`).
+    /// The check of a package update, which compares the new release with the previous one (`asaman
+    /// verify --since`).
     UPDATE;
 
-    /// Returns true if accepting a finding of this check also accepts it for `other`. `QUICK` and
-    /// `REBUILD` count as the same check, because both examine the wheel.
+    /// Returns true if the two checks share their accepted findings. For example, a finding that
+    /// the user accepted for `QUICK` is also accepted for `REBUILD`, because both checks examine
+    /// the wheel.
     public boolean appliesTo(Check other) {
       return this == other || (compareTo(REBUILD) <= 0 && other.compareTo(REBUILD) <= 0);
     }
@@ -29,25 +31,27 @@ public record AcceptedFinding(
     }
   }
 
-  /// Identifies what the user accepted: a single file, a path pattern, or a cause of failure.
+  /// What the user told `asaman verify` to tolerate: a file, a path pattern, or a failure such as a
+  /// missing sdist.
   public sealed interface Subject {}
 
-  /// A file in a wheel or sdist that the user accepts only while it has these hashes. Do not rename
-  /// this record or its fields: the names are written to disk.
+  /// A file that failed verification, but that the user has accepted. The acceptance ends if either
+  /// hash changes.
   ///
-  /// @param sha256 the hash of the published file; empty if the file was not published
-  /// @param source the hash of the same file in the source code; empty if it is missing there
+  /// Do not rename this record or its fields: the names are written to disk.
+  ///
+  /// @param sha256 the file's hash in the published wheel or sdist; empty if it is missing there
+  /// @param source the file's hash in the source code; empty if it is missing there
   public record File(String path, String sha256, String source) implements Subject {}
 
   /// All files that match a path pattern, accepted regardless of their content.
   public record Paths(PathGlob pattern) implements Subject {}
 
-  /// An accepted failure of a release as a whole. For example, `no-sdist` means that no sdist was
-  /// published.
+  /// A cause of failed verification that the user has accepted.
   ///
+  /// @param id the kind of failure, such as `no-sdist` for a release without an sdist
   /// @param detail additional information such as a URL; may be empty
-  /// @param sha256 accepts the failure only for the wheel or sdist with this hash; if empty,
-  ///   accepts it for the whole package
+  /// @param sha256 the hash of the affected wheel or sdist; empty to cover the whole package
   public record Cause(String id, String detail, String sha256) implements Subject {
     public static final String NO_SDIST = "no-sdist";
 

@@ -217,11 +217,11 @@ public final class AcceptedFindingsFile {
         table.parseRequired("reason", VerificationConfigReader::validateReason));
   }
 
-  /// Validates a file hash. Returns an empty string if `text` is `absentKeyword`, which marks a
-  /// missing file.
+  /// Validates and returns a SHA-256 or a git object ID. Object IDs are allowed because asaman does
+  /// not compute the SHA-256 of git files over 4 MiB.
   ///
-  /// Accepts a 40-digit git object ID as well as a SHA-256. For files in git that exceed 4 MiB,
-  /// asaman knows only the object ID.
+  /// @param absentKeyword the word that the user writes instead of a hash if the file does not
+  ///   exist. It is parsed as an empty string
   private static String parseHash(String text, String absentKeyword) {
     if (!text.equals(absentKeyword) && !text.matches("[0-9a-f]{64}|[0-9a-f]{40}")) {
       throw new IllegalArgumentException(
@@ -285,8 +285,9 @@ public final class AcceptedFindingsFile {
   }
 
   private static List<String> renderTable(AcceptedFinding finding) {
-    // Write `reason` and `check` first, because they are often equal across tables. If two tables
-    // in a merge conflict ended with the same line, git would keep that line only once.
+    // Write `reason` and `check` first, because many tables have the same values for them. Git
+    // moves identical last lines out of a merge conflict, which would leave one of the two tables
+    // incomplete.
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("reason", finding.reason());
     fields.put("check", finding.check().toString());

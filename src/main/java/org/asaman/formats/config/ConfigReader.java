@@ -102,8 +102,8 @@ public record ConfigReader(Path folder) {
             .orElseGet(() -> readFromFolder(folder, ownershipCheck));
   }
 
-  /// Returns the settings of the project that contains `input`. Returns empty unless they list
-  /// `input` under `[tool.asaman.sync]`.
+  /// Returns the settings of the project that contains a requirements file. Returns empty if the
+  /// project's `[tool.asaman.sync]` table does not list that file.
   private static Optional<ProjectConfig> readEnclosingProjectConfig(
       Path input, Consumer<Path> ownershipCheck) {
     try {
@@ -156,9 +156,11 @@ public record ConfigReader(Path folder) {
         : reader.read(root.tableAt("tool.asaman"), PYPROJECT_KEYS);
   }
 
-  /// Returns true if a `pyproject.toml` may contain asaman settings, judging by a text search for
-  /// "asaman". Only then is the file's owner checked, so another user's unrelated project causes no
-  /// error.
+  /// Returns true if a `pyproject.toml` may contain asaman settings, based on a search for the word
+  /// "asaman".
+  ///
+  /// Runs `ownershipCheck` only after that search, so that an unrelated file owned by another user
+  /// causes no error.
   private static boolean mayContainSettings(Path pyproject, Consumer<Path> ownershipCheck) {
     if (!Files.isRegularFile(FileAccessTracker.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
@@ -265,7 +267,8 @@ public record ConfigReader(Path folder) {
         builders.add(builder);
       }
     }
-    // Add one because this machine can also rebuild a wheel, and counts as a builder.
+    // The quorum is how many builders must agree on a wheel. This machine counts as one more
+    // builder, because it can rebuild the wheel itself.
     int maxQuorum = builders.size() + 1;
     long quorum =
         table

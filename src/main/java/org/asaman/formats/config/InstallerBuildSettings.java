@@ -86,9 +86,10 @@ public record InstallerBuildSettings(List<Setting> entries) {
           : pairKey(value);
     }
 
-    /// Returns the key by which settings are sorted before comparison. Settings whose order matters
-    /// get the same key, so a stable sort never swaps them. An example is `CC=gcc` followed by
-    /// `CC=clang`, where the first wins.
+    /// Returns the sort key that is used to compare two lists of settings regardless of order.
+    ///
+    /// Order does matter between `CC=gcc` and `CC=clang`, because the first one wins. Such settings
+    /// share a key (`CC`), so sorting keeps their order.
     private String sortKey() {
       return switch (kind) {
         case BUILD_CONSTRAINT_DEPENDENCIES, EXTRA_BUILD_DEPENDENCIES, NO_BINARY_PACKAGE -> value;
@@ -172,7 +173,7 @@ public record InstallerBuildSettings(List<Setting> entries) {
                 (first, _) -> first));
   }
 
-  /// Returns the general `exclude-newer` limit. If there are several, the first one wins.
+  /// Returns the `exclude-newer` setting. If it is set more than once, the first value wins.
   public DependencyCooldown excludeNewer() {
     return values(Kind.EXCLUDE_NEWER)
         .findFirst()

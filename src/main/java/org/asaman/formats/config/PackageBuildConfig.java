@@ -26,9 +26,9 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The user's build settings for one package, from `[packages.NAME]`.
 ///
-/// @param values the non-default values by TOML key; read them with [#get]
-/// @param autoBuildTag whether `build-tag = "auto"` is set, which derives the wheel's build tag
-///   from its content. The tag is added after the build, so the build lock does not store this flag
+/// @param values the settings that differ from their defaults, by TOML key
+/// @param autoBuildTag whether to add a content hash to the wheel's file name (`build-tag =
+///   "auto"`). This does not affect the build itself, so it is not saved in the build lock
 public record PackageBuildConfig(
     SortedMap<String, Object> values, boolean autoBuildTag, PackageSettingsFile file) {
 
@@ -157,8 +157,8 @@ public record PackageBuildConfig(
     return with(setting, setting.merge().apply(get(setting), overrides.get(setting)));
   }
 
-  /// Returns a copy with only the settings that affect these build stages. The copy has
-  /// `autoBuildTag` turned off.
+  /// Returns a copy with only the settings that affect the given build stages. The `build-tag`
+  /// setting is always dropped, because it applies after the build.
   public PackageBuildConfig filterByStage(Stage... stages) {
     PackageBuildConfig result = empty(file);
     for (PackageSettingDefinition<?> setting : nonDefaultSettings()) {
@@ -174,11 +174,11 @@ public record PackageBuildConfig(
     return with(setting, setting.defaultValue());
   }
 
-  /// Removes the built-in defaults that the user has overridden, and returns the rest.
+  /// Returns a copy of these default settings without the libraries, environment variables and
+  /// config settings that the user has also set.
   ///
-  /// @param userConfig the user's asaman settings, which override libraries of the same name
-  /// @param installer the user's uv or pip settings, which override environment variables and
-  ///   config settings
+  /// @param userConfig the user's asaman settings
+  /// @param installer the user's uv or pip settings
   PackageBuildConfig withoutOverridden(
       PackageBuildConfig userConfig, InstallerBuildSettings installer) {
     SortedMap<String, String> variables = new TreeMap<>(environment());
@@ -271,9 +271,8 @@ public record PackageBuildConfig(
     return result;
   }
 
-  /// Formats these settings, followed by the uv or pip settings, as lines for a wheel's build
-  /// record.
-  public List<String> lockLinesWith(InstallerBuildSettings installer) {
+  /// Formats the package's asaman settings and its uv or pip settings as lines for a build record.
+  public List<String> toBuildRecordLines(InstallerBuildSettings installer) {
     return Stream.concat(lockLines().stream(), installer.lockLines().stream()).toList();
   }
 }

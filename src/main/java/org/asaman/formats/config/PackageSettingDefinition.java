@@ -39,22 +39,22 @@ public record PackageSettingDefinition<T>(
   /// Describes whether and how a setting is stored in build locks and build records.
   public sealed interface Locking<T> {}
 
-  /// Marks a setting that can affect the wheel, and is therefore stored in build locks and build
-  /// records. Default values are not stored, so adding a setting to asaman keeps existing locks
-  /// valid.
+  /// Marks a setting that is stored in build locks and build records, because it can affect the
+  /// wheel. Default values are omitted, so existing locks stay valid when asaman gains a new
+  /// setting.
   ///
   /// @param lines formats the value as lines for the build lock
-  /// @param reorder sorts a list value back into the order that the build lock recorded
+  /// @param reorder sorts a list as in the build lock, so that a reordered list does not count as a
+  ///   changed setting
   record Locked<T>(
       Function<T, Stream<String>> lines, BiFunction<SettingsOrderRestorer, T, T> reorder)
       implements Locking<T> {
-    /// Creates the lock format for a setting whose value is never reordered.
     Locked(Function<T, Stream<String>> lines) {
       this(lines, (_, value) -> value);
     }
   }
 
-  /// Marks a setting that locks and build records omit.
+  /// Marks a setting that is not saved in the build lock or in build records.
   ///
   /// @param reason explains why the setting cannot affect the wheel
   record NotLocked<T>(String reason) implements Locking<T> {}

@@ -104,7 +104,8 @@ public final class PackageSettings {
               sources -> sources.stream().map(ExtraSource::lockLine),
               SettingsOrderRestorer::sortSources));
 
-  /// The subdirectory of the source that is built, '/'-separated.
+  /// The subdirectory that contains the project to build, such as `bindings/python`. Always uses
+  /// forward slashes.
   public static final PackageSettingDefinition<String> DIRECTORY =
       declare(
           "directory",

@@ -39,7 +39,9 @@ public record ProjectConfig(
 
   public static final ProjectConfig NONE = empty("");
 
-  /// Returns a configuration without any settings. Hints tell the user to add settings to `file`.
+  /// Returns a configuration without any settings.
+  ///
+  /// @param file the settings file to name in error messages
   static ProjectConfig empty(String file) {
     return new ProjectConfig(
         file,
@@ -83,10 +85,10 @@ public record ProjectConfig(
             PackageBuildConfig::mergedWith);
   }
 
-  /// Returns the build settings for a release. For a dependency, also applies the options on its
-  /// requirement line and `build-tag = "auto"`.
+  /// Returns the build settings for a release, including the options on its requirement line.
   ///
-  /// @param line the dependency's requirement; empty when building the user's project itself
+  /// @param line the dependency's requirement line. Empty for the user's own project, which ignores
+  ///   the global `build-tag = "auto"` setting
   public PackageBuildConfig forDependency(Release release, Optional<RequirementLine> line) {
     PackageBuildConfig packageConfig = forPackage(release.name(), release.version());
     return line.map(dependency ->
@@ -125,9 +127,8 @@ public record ProjectConfig(
         .findFirst();
   }
 
-  /// Applies the `[tool.asaman.sync."FILE"]` table for `input` on top of these settings. If neither
-  /// sets `output`, wheels go to `wheels` in the project root. Changes nothing if `input` has no
-  /// such table.
+  /// Returns these settings with the overrides from `[tool.asaman.sync."FILE"]`, where FILE is
+  /// `input`. If that table exists, the output folder defaults to `wheels/` in the project root.
   public ProjectConfig forInput(Path input) {
     return findSyncConfig(input)
         .map(syncConfig -> {
@@ -142,10 +143,9 @@ public record ProjectConfig(
         .orElse(this);
   }
 
-  /// Returns a copy that changes the order in which `asaman sync` builds for each Python version.
+  /// Returns a copy in which `asaman sync` processes the Python versions in the given order.
   ///
-  /// @param input the lock or requirements file whose settings to change
-  /// @param minorVersions the new order, such as 3.13 followed by 3.12
+  /// @param input the dependency file, such as `uv.lock`, that the order applies to
   public ProjectConfig withBuildOrder(Path input, List<String> minorVersions) {
     Optional<SyncCommandConfig> inputSyncConfig = findSyncConfig(input);
     return withOptionsAndSyncConfigs(
@@ -201,7 +201,10 @@ public record ProjectConfig(
         syncConfigs);
   }
 
-  /// Returns a copy that also includes the packages from the `--seed` and `--allow-binary` options.
+  /// Returns a copy that allows prebuilt wheels for more build tools.
+  ///
+  /// @param extraSeeds the tools named by `--seed`, whose prebuilt wheels break dependency cycles
+  /// @param extraAllowBinary the tools named by `--allow-binary`
   public ProjectConfig withSeedsAndAllowBinary(
       Set<ProjectName> extraSeeds, Set<ProjectName> extraAllowBinary) {
     return new ProjectConfig(

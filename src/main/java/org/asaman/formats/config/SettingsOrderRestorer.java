@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.function.Function;
 import org.asaman.formats.toml.TomlLiterals;
 
-/// Puts the values of list settings back into the order that the build lock recorded.
+/// Reorders the lists in a package's settings to match their order in the build lock.
 ///
-/// A TOML formatter may turn `libraries = ["b", "a"]` into `["a", "b"]`. The build is the same, but
-/// the settings would no longer match the stored build records and verification results.
+/// A TOML formatter may turn `libraries = ["b", "a"]` into `["a", "b"]`. That should not make
+/// existing wheels and verification results look outdated.
 ///
-/// Values are only reordered, so a tampered lock cannot add, drop or change one. Lists whose order
-/// matters, such as `patches` and `config-settings` values, are left alone.
+/// This class never copies values from the build lock, which could have been tampered with. It
+/// skips lists whose order matters, such as `patches`.
 ///
 /// @param lockLines the package's settings as stored in the build lock
 public record SettingsOrderRestorer(List<String> lockLines) {
@@ -35,18 +35,21 @@ public record SettingsOrderRestorer(List<String> lockLines) {
         : config;
   }
 
-  /// Sorts `values` into the order of a comma-separated line in the build lock, such as
-  /// `build-requires b, a`.
+  /// Sorts a setting's values as the build lock lists them. For example, if the build lock has the
+  /// line `build-requires b, a`, then `b` comes before `a`.
   List<String> sortCommaSeparated(String key, List<String> values) {
     return sortByPosition(values, ", " + lockedValue(key) + ", ", text -> ", " + text + ", ");
   }
 
-  /// Sorts `values` into the order of an array in the build lock, such as `libraries ["b", "a"]`.
+  /// Sorts the values of an array setting, such as `libraries`, into the order that they have in
+  /// the build lock.
   List<String> sortArray(String key, List<String> values) {
     return sortByPosition(values, lockedValue(key), TomlLiterals::string);
   }
 
-  /// Sorts `values` into the order in which the build lock lists them, one value per line.
+  /// Sorts the values into the order in which they appear in the build lock.
+  ///
+  /// @param formatLine converts a value to its line in the build lock
   <T> List<T> sortLines(List<T> values, Function<T, String> formatLine) {
     return sortByPosition(
         values,

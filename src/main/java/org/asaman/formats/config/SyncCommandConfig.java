@@ -10,14 +10,14 @@ import java.util.function.Function;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The settings of `asaman sync` for one lock or requirements file, from
-/// `[tool.asaman.sync."FILE"]`.
+/// The settings in one `[tool.asaman.sync."FILE"]` table, which configures `asaman sync` for a file
+/// such as `uv.lock` or `requirements.txt`.
 ///
 /// @param name the `FILE` in the table header
 /// @param pythons the Python versions to build for. A full version such as `3.12.4` is also used to
 ///   evaluate `python_full_version` markers
-/// @param inBuildOrder whether [#withBuildOrder] has sorted `pythons`
-/// @param keys the keys that the table sets; they override the same keys in `[tool.asaman]`
+/// @param inBuildOrder true if the Python versions have been sorted in the order of their builds
+/// @param keys the TOML keys present in this table, which override those in `[tool.asaman]`
 /// @param options defaults for command-line options, such as `--output=wheels`
 
 public record SyncCommandConfig(
@@ -104,10 +104,10 @@ public record SyncCommandConfig(
     return text;
   }
 
-  /// Returns true if this table replaces a project-wide option such as `--output=wheels`.
+  /// Returns true if these sync settings override a project-wide option, such as `--output=wheels`.
   ///
-  /// With `hermetic = false`, the project-wide `--python` is never replaced. It is still needed to
-  /// select an installed interpreter.
+  /// Non-hermetic builds always keep the project-wide `--python`, because they need it to select an
+  /// installed interpreter.
   boolean overrides(String option) {
     String key = option.replaceAll("(?s)^--|=.*", "");
     return keys.contains(key) && (hermetic || !key.equals("python"));

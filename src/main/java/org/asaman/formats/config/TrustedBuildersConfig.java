@@ -43,8 +43,8 @@ public record TrustedBuildersConfig(int quorum, List<TrustedBuilder> builders) {
     }
   }
 
-  /// Returns a copy without the builder that signs with `localKey`. That builder is this machine,
-  /// which would otherwise count twice toward the quorum.
+  /// Returns a copy without this machine, which is identified by its signing key. Otherwise this
+  /// machine would be counted twice among the builders that must agree on a wheel.
   public TrustedBuildersConfig withoutLocalBuilder(VerifyingKey localKey) {
     return new TrustedBuildersConfig(
         quorum, builders.stream().filter(builder -> !builder.keys().contains(localKey)).toList());

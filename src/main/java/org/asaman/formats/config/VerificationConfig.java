@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Version;
 /// @param acceptedFindings the entries of `asaman-accepted.toml`
 public record VerificationConfig(
     Optional<VerificationResultLabel> require,
-    Set<VerificationFlag> flags,
+    Set<BooleanVerificationSetting> flags,
     List<AllowEntry> allow,
     GitRepositoryConfig repository,
     List<AcceptedFinding> acceptedFindings) {
@@ -24,13 +24,13 @@ public record VerificationConfig(
       new VerificationConfig(
           Optional.empty(), Set.of(), List.of(), GitRepositoryConfig.NONE, List.of());
 
-  /// A `[[tool.asaman.verify.allow]]` entry, which lets a package pass verification despite a
-  /// result such as `differs`.
+  /// A `[[tool.asaman.verify.allow]]` entry, which tells `asaman verify` to tolerate one kind of
+  /// failure for a package.
   ///
-  /// @param version empty for entries that list generated files, and for git, URL or path
-  ///   dependencies
+  /// @param version the package version. Empty if the entry has `paths`, or if the package does not
+  ///   come from an index
   /// @param sha256 if present, limits the entry to the wheel with this hash
-  /// @param paths generated files that need not be in the package's git repository
+  /// @param paths generated files that may be missing from the package's git repository
   public record AllowEntry(
       ProjectName name,
       Optional<Version> version,
@@ -45,7 +45,8 @@ public record VerificationConfig(
     }
   }
 
-  /// Finds the user's `allow` entry that lets a wheel pass verification despite `result`.
+  /// Finds the entry in the user's `allow` setting that accepts this verification result for this
+  /// wheel.
   public Optional<AllowEntry> findAllowEntry(
       Release release, VerificationResultLabel result, String sha256) {
     return findAllowEntry(release.name(), Optional.of(release.version()), result, sha256);
@@ -68,7 +69,7 @@ public record VerificationConfig(
 
   /// Returns a copy with `flag` enabled if `condition` is true. Never disables a flag, so
   /// command-line options can only make verification stricter.
-  public VerificationConfig withFlagIf(VerificationFlag flag, boolean condition) {
+  public VerificationConfig withFlagIf(BooleanVerificationSetting flag, boolean condition) {
     return condition
         ? new VerificationConfig(
             require,
@@ -83,7 +84,8 @@ public record VerificationConfig(
     return new VerificationConfig(require, flags, allow, repository, findings);
   }
 
-  /// Returns a value for equality checks that ignores `acceptedFindings` and the order of arrays.
+  /// Returns a key for testing whether two configurations are equivalent. The key ignores
+  /// `acceptedFindings` and the order of list entries.
   List<?> comparisonKey() {
     Set<List<?>> allowEntries =
         allow.stream()
@@ -100,7 +102,7 @@ public record VerificationConfig(
         require, flags, allowEntries, repository.repositories(), Set.copyOf(repository.hosts()));
   }
 
-  public boolean isEnabled(VerificationFlag flag) {
+  public boolean isEnabled(BooleanVerificationSetting flag) {
     return flags.contains(flag);
   }
 

@@ -18,15 +18,15 @@ import org.asaman.formats.toml.TomlTableReader;
 record VerificationConfigReader(Path folder) {
   VerificationConfig read(TomlTableReader table) {
     table.rejectUnknownKeys(
-        Stream.of(VerificationFlag.values())
-            .map(VerificationFlag::toString)
+        Stream.of(BooleanVerificationSetting.values())
+            .map(BooleanVerificationSetting::toString)
             .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
         "");
     return new VerificationConfig(
         table.parseOptional(
             "require",
             text -> ConfigReader.parseChoice(text, VerificationResultLabel.validForRequire())),
-        Stream.of(VerificationFlag.values())
+        Stream.of(BooleanVerificationSetting.values())
             .filter(flag -> table.isTrue(flag.toString()))
             .collect(Collectors.toSet()),
         table.tables("allow").stream().map(VerificationConfigReader::parseAllowEntry).toList(),

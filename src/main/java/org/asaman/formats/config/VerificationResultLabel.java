@@ -18,8 +18,9 @@ public enum VerificationResultLabel {
   UNEXPLAINED,
   REPOSITORY_DIFFERS,
   REPOSITORY_UNKNOWN,
-  /// Lets the user declare in `[[tool.asaman.verify.allow]]` that some files of a package are
-  /// generated, and so are not in its git repository. The declaration covers every version.
+  /// Marks files that are missing from a package's git repository because they are generated. Users
+  /// set this label in `[[tool.asaman.verify.allow]]`, and it applies to all versions of the
+  /// package.
   GENERATED,
   REPOSITORY_VERIFIED;
 

@@ -91,11 +91,11 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.StaleLock(lock, message, ""));
   }
 
-  /// If this error is about installing build requirements, returns a copy that names the package
-  /// `subject`. Otherwise returns this error.
+  /// Attributes a failure to install build tools to the given package. Returns any other error
+  /// unchanged.
   ///
-  /// Several packages can share one installation, and each should report the failure under its own
-  /// name.
+  /// Several packages can share the same build tools, and each package should report the failure
+  /// under its own name.
   public AsamanException forPackage(String subject) {
     return problem instanceof Problem.UnresolvedBuildRequirements failure
             && !failure.subject().equals(subject)

@@ -25,7 +25,7 @@ public record PinnedBuildInputsFile(Path path, Kind kind, boolean strict) {
 
   /// Returns the error for an invalid entry in this file.
   ///
-  /// @param hint the fix to suggest if the cause is a mistake rather than tampering
+  /// @param hint tells the user how to fix the entry
   public AsamanException invalidPin(String message, String hint) {
     return new AsamanException(new Problem.InvalidPin(this, message, hint));
   }

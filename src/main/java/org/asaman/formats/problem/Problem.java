@@ -74,7 +74,7 @@ public sealed interface Problem {
   /// @param isMissingSdist true if the release exists but has no usable sdist
   record NotFound(String description, String location, String hint, boolean isMissingSdist)
       implements Problem {
-    /// The prefix of `description` when a release has no sdist.
+    /// The term that error messages use for an sdist.
     public static final String SDIST = "source distribution";
 
     public NotFound(String description, String location, String hint) {
@@ -113,10 +113,10 @@ public sealed interface Problem {
   record StaleLock(PinnedBuildInputsFile lock, String message, String projectToUpgrade)
       implements Problem {}
 
-  /// An entry in a lock or similar file that contradicts the package's source, the user's settings
-  /// or the index.
+  /// A pinned build input, such as a tool version in the build lock, is invalid. It contradicts the
+  /// package's source, the user's settings or the package index.
   ///
-  /// @param hint the fix to suggest if the cause is a mistake rather than tampering; may be empty
+  /// @param hint the fix to suggest; may be empty
   record InvalidPin(PinnedBuildInputsFile file, String message, String hint) implements Problem {}
 
   /// A generated file that is out of date. `differences` lists what regenerating it would change.

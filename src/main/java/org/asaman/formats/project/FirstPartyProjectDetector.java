@@ -37,9 +37,11 @@ public final class FirstPartyProjectDetector {
             .toList();
   }
 
-  /// Classifies a path or URL requirement. Returns a `WorkspaceProject` for the user's code, such
-  /// as `-e .`, and a `NonIndexDependency` for a third-party folder with a known project name.
-  /// Otherwise returns empty.
+  /// Decides whether a path or URL requirement, such as `-e .`, refers to the user's own code.
+  ///
+  /// @return a `WorkspaceProject` for the user's code, or a `NonIndexDependency` for a third-party
+  ///   folder. Empty for a third-party URL or archive, or a third-party folder whose project name
+  ///   is unknown
   public Optional<RequirementTarget> identify(UrlOrPathRequirement reference) {
     Optional<Path> folder = reference.resolveFolder(workingFolder).map(RealPath::of);
     if (folder.isEmpty()) {
@@ -70,10 +72,10 @@ public final class FirstPartyProjectDetector {
             new DependencyUrlOrPath(reference.location())));
   }
 
-  /// Returns true for `-e git+URL@COMMIT` if the user has `COMMIT` checked out. `pip freeze` prints
-  /// the user's editable project in this form.
+  /// Returns true if a requirement `-e git+URL@COMMIT` names the commit that the user has checked
+  /// out. `pip freeze` prints the user's own project in this form.
   ///
-  /// The commit is compared because any repository could use the same project name.
+  /// Matching by project name would be unsafe, because any repository can claim the same name.
   private boolean isCurrentCheckout(UrlOrPathRequirement reference) {
     return reference.editable()
         && reference.location().matches("git\\+[^?]*")

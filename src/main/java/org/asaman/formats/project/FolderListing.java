@@ -20,8 +20,8 @@ public final class FolderListing {
     return listUntracked(FileAccessTracker.trackListing(folder, "*"));
   }
 
-  /// Returns a folder's direct children, sorted by name. Unlike [#list], this does not make the
-  /// next run check the folder for changes, so it suits temporary folders.
+  /// Returns a folder's direct children, sorted by name. Unlike [#list], does not record the folder
+  /// as an input of the current command. Use this for temporary folders.
   public static List<Path> listUntracked(Path folder) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries.sorted().toList();

@@ -72,11 +72,10 @@ public final class ProjectDependencyFiles {
         : folder;
   }
 
-  /// Returns a path that has the applicable `asaman.toml` or `pyproject.toml` as a sibling. This is
-  /// usually `file`.
+  /// Returns the path on which to call `resolveSibling` to find `asaman.toml` or `pyproject.toml`.
   ///
-  /// For `app/requirements/dev.txt` with no settings beside it, returns `app/requirements`, so that
-  /// the settings in `app` are found.
+  /// Usually returns `file` unchanged. If the file is in a `requirements` folder that has no
+  /// settings, returns that folder, so that the lookup happens one level up.
   public static Path settingsLookupPath(Path file) {
     Path folder = file.resolveSibling("");
     return folder.endsWith(REQUIREMENTS_FOLDER)

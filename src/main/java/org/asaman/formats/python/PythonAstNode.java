@@ -43,7 +43,8 @@ public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children
     /// An assignment. The children are the targets followed by the value. In an augmented
     /// assignment the text is the operator, such as `+` for `+=`.
     ASSIGN,
-    /// One imported name. For `from a import b as c`, the text is `c` and the child is `a.b`.
+    /// One imported name. For `from a import b as c`, this node's `text` is `c`, and its child node
+    /// is `a.b`.
     IMPORT,
     /// An `if` statement. The children are the condition, the body and the `else` block.
     IF,

@@ -200,8 +200,8 @@ public final class PythonParser {
     do {
       String name = parser.skip("*") ? "*" : parseDottedName();
       PythonAstNode qualifiedName = PythonAstNode.of(Kind.NAME, modulePrefix + name);
-      // In Python, `import a.b` also defines `a`. No node is emitted for `a`, because callers treat
-      // an undefined name as the module of that name.
+      // For `import a.b`, record only `a.b`, although Python also defines `a`. Callers already
+      // assume that an unknown name such as `a` is a module.
       imports.add(
           PythonAstNode.of(
               Kind.IMPORT, parser.skip("as") ? parser.next().text() : name, qualifiedName));

@@ -2,8 +2,8 @@ package org.asaman.formats.requirements;
 
 /// The URL or path of a dependency that does not come from a package index.
 ///
-/// @param text the URL or path, including any Git revision and subdirectory. The constructor strips
-///   credentials and all other query parameters
+/// Credentials are removed from a URL. So are all query parameters except `rev`, `tag`, `branch`
+/// and `subdirectory`.
 public record DependencyUrlOrPath(String text) {
   public static final DependencyUrlOrPath UNKNOWN = new DependencyUrlOrPath("");
 

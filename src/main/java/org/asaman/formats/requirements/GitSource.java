@@ -57,8 +57,8 @@ public record GitSource(
                 lastMatch(REVISION_PATTERN, url).map(UrlOrPathRequirement::percentDecode)));
   }
 
-  /// Returns a copy whose requested branch or tag is `lockedRevision`, if present. Some lock files
-  /// store that in a separate field instead of the URL.
+  /// Returns a copy with the given branch or tag, or an unchanged copy if none is given. Needed for
+  /// lock files that store the branch or tag separately from the URL.
   public GitSource withRevision(Optional<String> lockedRevision) {
     return new GitSource(repositoryUrl, commit, subdirectory, lockedRevision.or(() -> revision));
   }

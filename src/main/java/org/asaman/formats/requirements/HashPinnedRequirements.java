@@ -33,8 +33,9 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
       Pattern.compile("[=:$\\\\]|(?<![A-Za-z0-9])-");
   private static final Pattern WHITESPACE_PATTERN = Pattern.compile("[ \t]++");
 
-  /// Reads a file as UTF-8, unless it starts with another encoding's byte order mark. Ignores
-  /// `coding:` comments, because Java and Python decode some encodings differently.
+  /// Reads a requirements file in the encoding given by its byte order mark, or else as UTF-8.
+  /// Ignores declarations such as `# coding: shift_jis`, because Java might decode the text
+  /// differently from pip.
   public static String readText(Path file, String hint) {
     try {
       if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInputBuffer.MAX_BYTES) {

@@ -32,11 +32,11 @@ public final class PipedInputBuffer {
         || (path.isAbsolute() && path.getNameCount() == 2 && path.endsWith("dev/stdin"));
   }
 
-  /// If `path` is a pipe, buffers its content and returns a stand-in path to read it from.
-  /// Otherwise returns `path`.
+  /// Reads a pipe into memory, and returns the path to pass to [#capturedText]. If `path` is not a
+  /// pipe, returns it unchanged.
   ///
-  /// The stand-in for standard input or `/dev/fd/N` is in the current folder, so that this folder's
-  /// settings file applies.
+  /// For stdin and `/dev/fd/N`, returns a made-up path in the working directory. asaman then looks
+  /// for its settings there, rather than in `/dev`.
   public static Path capture(Path path, InputStream standardInput) {
     if (!isPipe(path)) {
       return path;

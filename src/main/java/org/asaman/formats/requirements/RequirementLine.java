@@ -18,7 +18,7 @@ public record RequirementLine(
     List<Hash> hashes,
     Map<String, List<String>> configSettings,
     List<LockedFile> files,
-    Optional<LockedPackageIndex> index) {
+    Optional<PackageIndexReference> index) {
   public RequirementLine(
       LineLocation origin,
       RequirementTarget target,
@@ -27,8 +27,8 @@ public record RequirementLine(
     this(origin, target, hashes, configSettings, List.of(), Optional.empty());
   }
 
-  /// Returns true if no server can change what this requirement installs. That holds for a local
-  /// archive, a Git commit, or an exact version or URL with a hash.
+  /// Returns true if no server can change what this requirement installs. Local archives and Git
+  /// commits always qualify. Exact versions and URLs qualify only if they have a hash.
   public boolean isPinnedOrLocal() {
     return switch (target) {
       case RequirementTarget.Named(Requirement requirement) ->
@@ -86,7 +86,8 @@ public record RequirementLine(
             && files.stream().noneMatch(file -> ArchiveFileExtensions.isSdist(file.name())));
   }
 
-  /// Returns the hashes of the listed wheels, or all hashes if the file names are unknown.
+  /// Returns the hashes of this requirement's wheels. If the hashes come without file names, as in
+  /// `requirements.txt`, returns all of them.
   public List<Hash> wheelHashes() {
     return files.isEmpty()
         ? hashes
@@ -96,8 +97,9 @@ public record RequirementLine(
             .toList();
   }
 
-  /// Returns the hashes that `fileName` may have. If the lock lists files by name, returns only
-  /// this file's hashes, or none if it is unlisted.
+  /// Returns the allowed hashes of the named file. A lock file such as `uv.lock` has hashes per
+  /// file name, so an unlisted file has none. In a requirements file, the same hashes apply to
+  /// every file.
   public List<Hash> hashesOf(String fileName) {
     return files.isEmpty()
         ? hashes

@@ -40,9 +40,10 @@ final class RequirementsFileDecoder {
     return decode(content, RequirementsFileDecoder::declaredCharset);
   }
 
-  /// Decodes a file in the encoding of its byte order mark, if it has one.
+  /// Decodes a file, using its byte order mark (BOM) to choose the encoding.
   ///
-  /// @param fallbackCharset chooses the encoding otherwise, given the content decoded as Latin-1
+  /// @param fallbackCharset chooses the encoding if there is no BOM. It receives the file's content
+  ///   as Latin-1 text
   static String decode(byte[] content, Function<String, Charset> fallbackCharset) {
     String latin1Text = new String(content, StandardCharsets.ISO_8859_1);
     for (Map.Entry<String, Charset> bom : BYTE_ORDER_MARKS) {

@@ -28,20 +28,18 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 ///
 /// It is deliberately stricter than pip, and rejects:
 ///
-/// - Sources that cannot be built reproducibly: editables, folders, VCS URLs without a commit hash,
-///   and subdirectories of archives.
+/// - Editables and folders outside the user's workspace, which cannot be built reproducibly.
+/// - VCS URLs without a commit hash, and subdirectories of archives.
 /// - `-r` or `-c` with an HTTP URL, whose content can change.
 /// - Hashes of the wrong length, and weak hashes in a URL fragment.
 /// - Invalid UTF-8 without a declared encoding, which pip decodes using the locale.
 /// - Constraints with extras or a URL.
-/// - Misplaced arguments that pip silently ignores, such as `--index-url` on a requirement's line
-///   or `--hash` on a line of its own.
+/// - Misplaced arguments that pip silently ignores, such as `--hash` on a line of its own.
 ///
 /// @param workingFolder the base for relative archive paths
-/// @param forInstall true if the packages will be installed rather than built. Folders and VCS URLs
-///   are then allowed
-/// @param localProjectResolver recognizes local projects, such as `-e .`. Members of the user's
-///   workspace are always allowed
+/// @param forInstall true if the packages will be installed rather than built. All folders and VCS
+///   URLs are then allowed
+/// @param localProjectResolver recognizes the user's own projects, such as `-e .`
 public record RequirementsReader(
     Map<String, String> environment,
     Path workingFolder,
@@ -164,11 +162,11 @@ public record RequirementsReader(
       }
     }
 
-    /// Adds the error for an invalid line to `problems`, which fails the whole file.
+    /// Records an invalid line. Normally this causes the whole requirements file to be rejected.
     ///
-    /// With `forInstall`, an invalid requirement is kept as [RequirementTarget.Invalid] instead, so
-    /// the others can still be verified. Invalid options and constraints always fail the file,
-    /// because they can affect every line.
+    /// If `forInstall` is true, a bad requirement only becomes a [RequirementTarget.Invalid], so
+    /// that the other requirements can still be verified. A bad option or constraint is always
+    /// fatal, because it can affect every line.
     private void recordInvalidLine(
         LogicalRequirementsLine line, LineLocation origin, Problem problem, boolean isConstraint) {
       if (!forInstall || isConstraint || line.expandedText().matches("-(?!e|-editable).*")) {
@@ -186,8 +184,10 @@ public record RequirementsReader(
               Map.of()));
     }
 
-    /// Parses a URL or path that points into the user's workspace, such as `-e .`. With
-    /// `forInstall`, accepts any URL or path. Returns empty for all other requirements.
+    /// Parses a requirement that is a URL or path, such as `-e .`. Returns empty for other
+    /// requirements.
+    ///
+    /// If `forInstall` is false, also returns empty for locations outside the user's workspace.
     private Optional<RequirementTarget> parseDirectReference(String text, boolean editable) {
       return UrlOrPathRequirement.parse(text, editable)
           .flatMap(reference ->
@@ -251,8 +251,8 @@ public record RequirementsReader(
             options.stream().filter(occurrence -> occurrence.option().isPerRequirement()),
             origin,
             "stands on a line without a requirement");
-        // When listing packages to install, drop `--no-binary` from a constraints file. uv ignores
-        // it there, and installs wheels anyway.
+        // uv ignores `--no-binary` in a constraints file. Do the same when predicting what will be
+        // installed.
         Predicate<PipOption.Occurrence> isEffective =
             occurrence ->
                 !isConstraint

@@ -47,7 +47,7 @@ public record NativeLibraryProject(
     return Optional.ofNullable(BY_NAME.get(ProjectName.normalize(name)));
   }
 
-  /// Finds the project of a library such as `libssl`.
+  /// Finds the upstream project that provides a library, such as OpenSSL for `libssl`.
   public static Optional<NativeLibraryProject> findByLibrary(String stem) {
     return PROJECTS.stream()
         .filter(project ->

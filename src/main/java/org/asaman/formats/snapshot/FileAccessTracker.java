@@ -28,8 +28,8 @@ public final class FileAccessTracker {
   /// The metadata of each tracked file at its first access, or empty if the file was missing.
   private final Map<Path, Optional<FileStat>> initialStats = new ConcurrentHashMap<>();
 
-  /// The file type checks and folder listings that this command has made, each with its first
-  /// result. The keys come from [FileSystemQuery#serialize].
+  /// The first result of each file system query, such as a folder listing. The key is the
+  /// serialized query.
   private final Map<String, SortedMap<Path, String>> queryResults = new ConcurrentHashMap<>();
 
   private final Map<CacheKey, Object> parseCache = new HashMap<>();

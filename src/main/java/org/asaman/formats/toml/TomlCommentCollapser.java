@@ -19,8 +19,8 @@ import org.tomlj.internal.antlr.v4.runtime.Token;
 ///
 /// Also strips a byte order mark, which uv accepts but tomlj rejects.
 final class TomlCommentCollapser {
-  /// The number of lines to keep before the placeholder when a comment block is collapsed: the line
-  /// above the block, and the block's first three lines.
+  /// When a long comment block is shortened, this many lines are kept at its start. The count
+  /// includes the TOML line just above the block.
   private static final int LEADING_LINES_TO_KEEP = 4;
 
   private static final Pattern COMMENT_OR_BLANK_PATTERN =
@@ -70,7 +70,8 @@ final class TomlCommentCollapser {
     return byteOrderMark;
   }
 
-  /// Converts a line number in the collapsed text to the line number in the original.
+  /// Maps a line number back to the original file, as it was before comment blocks were collapsed
+  /// to one line each.
   int originalLine(int line) {
     return line + lineOffsets.floorEntry(line).getValue();
   }

@@ -63,8 +63,8 @@ public final class TomlTableReader {
   private static final Pattern LINE_NUMBER_PATTERN =
       Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
 
-  /// Documents shorter than this skip [#truncateAfterSyntaxError]. tomlj's slow error recovery only
-  /// matters for long documents.
+  /// The tomlj parser is very slow on long documents with a syntax error. Documents of at least
+  /// this length are therefore cut off after their first error.
   private static final int MIN_LENGTH_TO_TRUNCATE = 8000;
 
   private final String file;
@@ -122,8 +122,8 @@ public final class TomlTableReader {
     return parse(file, text, hint, TomlTableReader::truncateAfterSyntaxError);
   }
 
-  /// Parses a large, probably valid file such as `uv.lock`. Skips the extra pass of
-  /// [#truncateAfterSyntaxError], so valid TOML parses faster but invalid TOML can be very slow.
+  /// Parses a large generated file such as `uv.lock`. Compared with [#parse], this is faster on
+  /// valid TOML, but can be very slow if there is a syntax error.
   public static TomlTableReader parseLock(String file, String text, String hint) {
     return parse(file, text, hint, UnaryOperator.identity());
   }

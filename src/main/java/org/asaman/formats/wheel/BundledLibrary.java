@@ -4,12 +4,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A shared library that auditwheel copied into a wheel, such as
-/// `demo.libs/libssl-1a2b3c4d.so.1.1.1k`. auditwheel inserts a short hash of the file before the
-/// first dot of its name.
+/// A shared library that auditwheel copied into a wheel, such as `demo.libs/libssl-1a2b3c4d.so.3`.
+/// The `1a2b3c4d` is a hash that auditwheel adds.
 ///
-/// @param project the folder name without `.libs`
-/// @param stem the part of the file name before the hash
+/// @param project `demo` in this example
+/// @param stem `libssl` in this example
 public record BundledLibrary(String project, String stem) {
   /// Matches a library name with auditwheel's hash, such as `libssl-1a2b3c4d.so.3`. The hash
   /// repeats if the library was copied from another wheel.

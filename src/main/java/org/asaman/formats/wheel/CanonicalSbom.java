@@ -127,8 +127,9 @@ public record CanonicalSbom(String text, List<String> changes) {
 
   /// Normalizes the timestamp, file URLs, array order and UUID of a parsed SBOM.
   ///
-  /// @param creationInfo the object that holds the field `timestampKey`
-  /// @param serialKey the top-level field that holds the document's unique identifier
+  /// @param creationInfo the JSON object that contains the timestamp
+  /// @param serialKey the name of the top-level field that contains the UUID, such as
+  ///   `serialNumber`
   private static CanonicalSbom canonicalizeDocument(
       ObjectNode root,
       JsonNode creationInfo,

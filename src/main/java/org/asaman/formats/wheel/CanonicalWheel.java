@@ -123,8 +123,8 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelRepackChange> c
         zipTimestamp = members.getFirst().modifiedTime().toEpochSecond(ZoneOffset.UTC);
       }
       try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-        // ZIP rounds timestamps down to even seconds, so the original may be one second later. Try
-        // both, because an SBOM in the wheel contains the exact value.
+        // ZIP rounds the build's timestamp down to an even second, but an SBOM in the wheel stores
+        // it exactly. So try both the even second and the following odd second.
         for (long timestamp : List.of(zipTimestamp, zipTimestamp + 1)) {
           if (CanonicalSbom.canonicalizeAll(wheel, timestamp).entrySet().stream()
               .allMatch(sbom ->

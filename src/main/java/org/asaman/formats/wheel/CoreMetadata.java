@@ -16,24 +16,25 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// The fields of METADATA or PKG-INFO that decide what gets installed, such as `Requires-Dist`.
 ///
-/// The values are normalized. Equal values therefore do not prove that two files install the same
-/// way, because an installer may act on the exact spelling.
+/// The values are normalized, but installers see the original spelling. So two files with equal
+/// values may still install differently.
 ///
-/// @param interpretations one result for each way to parse the file, strictest first. pip and uv
-///   parse malformed headers differently. A well-formed file has only one result
+/// pip and uv disagree on how to parse malformed headers. A malformed file can therefore have
+/// several interpretations, which are listed strictest first.
 public record CoreMetadata(List<Interpretation> interpretations) {
   /// Matches one line of printable ASCII without backslashes. Other values are ambiguous: for
   /// example, pip decodes the escape `\x33` and uv does not.
   private static final Pattern PLAIN_VALUE_PATTERN = Pattern.compile("[ -\\[\\]-~]*");
 
-  /// Prepended to a value that pip and uv may read differently. The prefix stops the value from
-  /// parsing as a requirement, so it only ever equals identical text.
+  /// Marks a metadata value that pip and uv may read differently. Marked values are compared as
+  /// plain text, and are never parsed or normalized.
   private static final String AMBIGUOUS_PREFIX = "(in an unusual form)";
 
-  /// The normalized metadata fields, according to one way of parsing the file.
+  /// The metadata fields as one installer might read them. pip and uv can read a malformed file
+  /// differently.
   ///
-  /// @param extras the `Provides-Extra` values that some requirement uses. They affect
-  ///   installation, because pip ignores undeclared extras
+  /// @param extras the `Provides-Extra` values that appear in a `Requires-Dist` marker. They matter
+  ///   because pip ignores undeclared extras
   public record Interpretation(
       Set<String> names,
       Set<String> requirements,

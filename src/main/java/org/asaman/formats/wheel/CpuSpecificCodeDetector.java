@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 /// Detects binaries compiled with `-march=native` or `-mtune=native`, which depend on the build
 /// machine's CPU.
 ///
-/// GCC records its flags in the debug information, but replaces `native` with the CPU's name. It
-/// also adds cache size flags, which this class looks for. An explicit, reproducible flag such as
-/// `-march=haswell` adds none.
+/// GCC records its flags in the debug information, but expands `-march=native` to something like
+/// `-march=haswell --param=l1-cache-size=32`. This class looks for `l1-cache-size`, because an
+/// explicit `-march=haswell` does not add that parameter.
 final class CpuSpecificCodeDetector {
   private static final byte[] ELF_MAGIC = {0x7f, 'E', 'L', 'F'};
 

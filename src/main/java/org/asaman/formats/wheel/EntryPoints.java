@@ -71,8 +71,8 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
         .flatMap(group -> toLines(group, groups.table(group).toStringMap()));
   }
 
-  /// Masks the Python minor version in a script name, so that the entry points `pip3.12` and
-  /// `pip3.13` compare equal. The placeholder is a newline.
+  /// Replaces the Python minor version in a script name with a placeholder, so that `pip3.12` and
+  /// `pip3.13` compare equal. The placeholder is a newline, which no real script name contains.
   public static String maskPythonMinorVersion(String line) {
     return line.replaceFirst(
         "^(\\[(?:console|gui)_scripts] [^=]*[^=\\d.]3\\.)\\d{1,2}(?= = )", "$1\n");

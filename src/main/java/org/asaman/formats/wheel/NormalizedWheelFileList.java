@@ -46,9 +46,10 @@ public record NormalizedWheelFileList(SortedMap<String, String> files) {
     return EXTENSION_SUFFIX_PATTERN.matcher(path).find();
   }
 
-  /// Returns the files that `reference` has and this wheel lacks, extension modules first.
-  /// `a.json.gz` is not missing if this wheel has `a.json`, because some publishers gzip data after
-  /// the build.
+  /// Returns the files that the reference wheel has and this wheel lacks, extension modules first.
+  ///
+  /// Some publishers gzip data files after the build, so `a.json` in this wheel matches `a.json.gz`
+  /// in the reference wheel.
   public List<String> findMissingPaths(NormalizedWheelFileList reference) {
     return reference.files.entrySet().stream()
         .filter(file ->

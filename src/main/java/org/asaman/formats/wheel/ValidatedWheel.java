@@ -52,8 +52,9 @@ public final class ValidatedWheel implements AutoCloseable {
   /// The size limit for RECORD, which can be large because it has a line for each file.
   private static final int MAX_RECORD_BYTES = 64 << 20;
 
-  /// How many surplus lines RECORD may have before parsing stops. This lets a small wheel get an
-  /// error for each bad line, instead of just "too many lines".
+  /// Added to the line limit for RECORD, which depends on the number of files in the wheel. Without
+  /// this margin, a small wheel with a few bad lines would get only the vague error "too many
+  /// lines".
   private static final int EXTRA_RECORD_LINES = 1000;
 
   /// Matches a hash in RECORD. MD5 and SHA-1 are rejected as insecure.

@@ -87,8 +87,8 @@ final class WheelRepackDiff {
     changes.add(new WheelRepackChange(id, description));
   }
 
-  /// Adds a change for each of these: files were reordered, folder entries were dropped, RECORD
-  /// signatures were dropped.
+  /// Reports whether repacking the wheel reordered its files, dropped folder entries or dropped
+  /// RECORD signatures.
   private void compareMembers(List<ZipMember> oldMembers, List<String> newNames) {
     Set<String> retainedNames = Set.copyOf(newNames);
     if (!newNames.equals(
@@ -178,7 +178,7 @@ final class WheelRepackDiff {
     }
   }
 
-  /// Adds a change that describes how RECORD was rewritten, such as "lines sorted".
+  /// Reports how repacking the wheel changed its RECORD file, such as "lines sorted".
   ///
   /// @param rewrittenPaths the files whose content changed
   private void compareRecord(

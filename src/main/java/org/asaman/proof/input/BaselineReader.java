@@ -32,7 +32,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -220,8 +220,8 @@ public final class BaselineReader {
   private ApplicableRequirements read(Path file, VerificationConfig settings) {
     GroupAndExtraSelection chosen =
         selection.withAll(
-            settings.isEnabled(VerificationFlag.ALL_GROUPS),
-            settings.isEnabled(VerificationFlag.ALL_EXTRAS));
+            settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
+            settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
     ApplicableRequirements input =
         new InputFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());

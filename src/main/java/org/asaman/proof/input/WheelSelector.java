@@ -21,7 +21,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -86,7 +86,7 @@ public record WheelSelector(
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
     index.requireNotQuarantined(release.name());
-    Optional<LockedPackageIndex> elsewhere =
+    Optional<PackageIndexReference> elsewhere =
         dependency.index().filter(named -> !isConfigured(release.name(), named));
     List<DistributionFile> all = index.listFilesFromAllIndexes(release.name());
     boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
@@ -179,7 +179,7 @@ public record WheelSelector(
     return names.isForOtherPlatform(wheel.filename());
   }
 
-  private boolean isConfigured(ProjectName project, LockedPackageIndex named) {
+  private boolean isConfigured(ProjectName project, PackageIndexReference named) {
     return named.address().isEmpty() || index.hasIndexAt(project, named.toString());
   }
 

@@ -1,7 +1,7 @@
 package org.asaman.proof.model;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 
 /// An exception or a setting that a change adds or loosens. It is for the reviewer, and fails no
 /// run.
@@ -30,7 +30,7 @@ public record SettingChange(Kind kind, String file, String subject, String befor
     public static final Kind OPTION = new Kind("option", "new option");
     public static final Kind INDEX = new Kind("index", "other indexes");
 
-    public static Kind turnedOff(VerificationFlag option) {
+    public static Kind turnedOff(BooleanVerificationSetting option) {
       return new Kind(option + (option.selectsPackages() ? "" : "-off"), option + " turned off");
     }
   }

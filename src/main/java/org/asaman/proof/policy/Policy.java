@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -42,13 +42,13 @@ public record Policy(Result require, VerificationConfig config) {
   }
 
   public Strictness strictness() {
-    return config.isEnabled(VerificationFlag.STRICT)
+    return config.isEnabled(BooleanVerificationSetting.STRICT)
         ? Strictness.STRICT
         : require != Result.COMPILED ? Strictness.NOTES_FAIL : Strictness.DEFAULT;
   }
 
   public boolean requiresRepository() {
-    return config.isEnabled(VerificationFlag.REPOSITORY);
+    return config.isEnabled(BooleanVerificationSetting.REPOSITORY);
   }
 
   public Verification decide(List<VerificationResult> results, Coverage coverage) {

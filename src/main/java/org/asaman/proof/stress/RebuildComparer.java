@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.build.rebuild.StressTestRebuilder.RebuildResult;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.rebuild.StressTestRebuilder.RebuildResult;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -33,7 +33,7 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 ///   enough for these
 /// @param clusters where wheels are built again, instead of here with all varied
 public record Rebuilder(
-    StressTestRebuilder rebuilds,
+    ReproducibilityTestRebuilder rebuilds,
     Set<Variation> asked,
     boolean naked,
     boolean sandbox,
@@ -207,7 +207,7 @@ public record Rebuilder(
         if (noClock.isEmpty()) {
           return varied(Variation.DECIDING, "");
         }
-      } catch (StressTestRebuilder.FakeClockTimeoutException _) {
+      } catch (ReproducibilityTestRebuilder.FakeClockTimeoutException _) {
         made.clear();
         notes.clear();
         noClock = Optional.of("its build hangs with libfaketime");

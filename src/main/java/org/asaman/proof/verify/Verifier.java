@@ -28,7 +28,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -310,8 +310,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     return options
         .selection()
         .withAll(
-            settings.isEnabled(VerificationFlag.ALL_GROUPS),
-            settings.isEnabled(VerificationFlag.ALL_EXTRAS));
+            settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
+            settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
   }
 
   private CheckSequence checks(BuildService.RebuildSession builds) {

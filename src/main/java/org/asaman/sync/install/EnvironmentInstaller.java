@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.plan.OutputFolderInputFilter;
+import org.asaman.engine.plan.OutputFolderExcluder;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
@@ -225,7 +225,7 @@ record EnvironmentInstaller(
         });
     UV_INDEX_VARIABLES.forEach(name ->
         locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
-    OutputFolderInputFilter folder = new OutputFolderInputFilter(request.output(), List.of());
+    OutputFolderExcluder folder = new OutputFolderExcluder(request.output(), List.of());
     return locations.stream().anyMatch(location -> folder.contains(location, request.root()));
   }
 

@@ -11,7 +11,7 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockFreshness;
-import org.asaman.engine.plan.OutputFolderInputFilter;
+import org.asaman.engine.plan.OutputFolderExcluder;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -108,7 +108,7 @@ record RequirementSelector(
   private ApplicableRequirements requirements(SyncRequest request, LockedInterpreter python) {
     ApplicableRequirements input =
         files.select(request.input(), request.build().noHash(), python.markers(host));
-    OutputFolderInputFilter folder = new OutputFolderInputFilter(request.output(), input.lines());
+    OutputFolderExcluder folder = new OutputFolderExcluder(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
       if (request.usesTable()
           && line.hashes().isEmpty()

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockCreatedByField;
+import org.asaman.engine.lock.file.LockCreatorCommand;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.request.BuildDepsMode;
@@ -70,7 +70,7 @@ public record SyncRequest(
         new PackageSelection(
             build.packages().selection(),
             onlyBinary,
-            inSettings ? LockCreatedByField.SYNC : LockCreatedByField.EARLIER_SYNC,
+            inSettings ? LockCreatorCommand.SYNC : LockCreatorCommand.EARLIER_SYNC,
             inSettings
                 ? Optional.of(new PackageSelection.SyncSettings(newKind, output()))
                 : Optional.empty());

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.build.rebuild.StressTestRebuilder;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -134,7 +134,7 @@ final class WheelRebuilds implements BuildPurpose {
 
   /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
   /// verified file.
-  private PackageBuildOutcome compare(Key key, BuiltWheel built, StressTestRebuilder engine)
+  private PackageBuildOutcome compare(Key key, BuiltWheel built, ReproducibilityTestRebuilder engine)
       throws InterruptedException {
     CacheStore store = engine.store();
     WheelWithBuildRecord rebuilt =

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.output.OutputFolder;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.plan.OutputFolderInputFilter;
+import org.asaman.engine.plan.OutputFolderExcluder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -124,7 +124,7 @@ record WheelFolderUpdate(
       }
     }
     List<Path> strays =
-        StrayFiles.in(new OutputFolderInputFilter(output(), project.buildableLines()), names);
+        StrayFiles.in(new OutputFolderExcluder(output(), project.buildableLines()), names);
     if (!strays.isEmpty()) {
       log.onEvent(StrayFiles.warning(strays));
     }

@@ -17,7 +17,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.LockFreshness;
-import org.asaman.engine.plan.OutputFolderInputFilter;
+import org.asaman.engine.plan.OutputFolderExcluder;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -38,7 +38,7 @@ public final class WheelOwnership {
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
   private final List<BuildLock> locks;
-  private final OutputFolderInputFilter folder;
+  private final OutputFolderExcluder folder;
   private final CacheStore store;
   private final ProjectGit git;
   private final Map<String, Boolean> inHistory = new HashMap<>();
@@ -58,7 +58,7 @@ public final class WheelOwnership {
                     .flatMap(target -> target.status().stream())
                     .map(LockFreshness::lock))
             .toList();
-    this.folder = new OutputFolderInputFilter(request.output(), project.buildableLines());
+    this.folder = new OutputFolderExcluder(request.output(), project.buildableLines());
     this.store = engine.store();
     this.git = new ProjectGit(request.root(), engine.environment());
     this.key =

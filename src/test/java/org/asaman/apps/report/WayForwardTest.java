@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
@@ -39,8 +39,8 @@ final class WayForwardTest {
     return new Policy(
             Result.COMPILED,
             VerificationConfig.NONE
-                .withFlagIf(VerificationFlag.REPOSITORY, true)
-                .withFlagIf(VerificationFlag.STRICT, true)
+                .withFlagIf(BooleanVerificationSetting.REPOSITORY, true)
+                .withFlagIf(BooleanVerificationSetting.STRICT, true)
                 .withAcceptedFindings(accepted))
         .decide(List.of(result), Coverage.NONE);
   }

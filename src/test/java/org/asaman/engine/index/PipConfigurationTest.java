@@ -123,7 +123,7 @@ class PipConfigurationTest {
   }
 
   @Test
-  void prefersIndexConfiguredForPipInstallOverPypi() throws IOException {
+  void indexUrlInInstallSectionOverridesPypi() throws IOException {
     String template = "[global]\nindex-url = %s\n[install]\nindex-url = http://own.example/\n";
     assertThat(loadWithPipConf(template.formatted(load(Map.of()).indexes().getFirst())).indexes())
         .startsWith(IndexUrl.of("http://own.example/"));

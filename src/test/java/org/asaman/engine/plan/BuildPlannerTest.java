@@ -191,7 +191,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void buildsHermeticallyWithoutFlagIfLockPinsPython() throws IOException {
+  void defaultsToHermeticBuildIfLockFilePinsPython() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     assertThat(toolchainPlanner(request(file)).selectHermetic(Optional.empty()))
         .containsExactly(ToolchainRequest.exactly(lockedToolchain(file)));
@@ -209,7 +209,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void hermeticFlagDoesNotReplaceExistingLockFiles() throws IOException {
+  void hermeticFlagCreatesOnlyMissingBuildLocks() throws IOException {
     Path unlockedFile = writeRequirements("plain", TINY_REQUIREMENT);
     BuildRequest request =
         request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));

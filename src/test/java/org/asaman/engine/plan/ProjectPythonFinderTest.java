@@ -48,7 +48,7 @@ final class ProjectPythonFinderTest {
   }
 
   @Test
-  void neverUsesExecutableInsideActiveVenv() throws IOException {
+  void distrustsPythonBinaryStoredInsideVenv() throws IOException {
     Path venvPython = createVenv(".venv");
     ProjectPythonFinder finder =
         new ProjectPythonFinder(List.of(), Map.of("PATH", venvPython.getParent() + ":.:/usr/bin"));

@@ -137,7 +137,7 @@ final class DependencyFileReaderTest {
   /// `extra == 'extra-3-app-old'`.
   @ParameterizedTest
   @CsvSource({"'', '', 3.10", "old, '', 3.7", "new, '', 3.10", "'', dev, 3.6"})
-  void picksTransitiveVersionForSelectedExtraOrGroup(String extra, String group, String version)
+  void selectedExtraOrGroupDeterminesVersionOfTransitiveDependency(String extra, String group, String version)
       throws IOException {
     String idnaTemplate =
         """

@@ -23,8 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// `./check lockfiles` compares the output with what uv, Poetry and others select. `bench/locks.py`
 /// measures the speed.
 public final class LockSelection {
-  /// A request to select packages from a lock. Do not rename these fields: they are the JSON keys
-  /// of the input.
+  /// A request to select packages from a lock file such as `uv.lock`. Requests are read as JSON
+  /// from stdin, so do not rename these fields.
   ///
   /// @param all true to select all groups and extras
   public record Query(

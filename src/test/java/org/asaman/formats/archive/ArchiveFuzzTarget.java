@@ -15,8 +15,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.fuzz.Oracle;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Fuzz targets for the tar and ZIP readers. If asaman accepts an archive, Python must read the
-/// same files from it. For a ZIP archive, so must the JDK's `ZipInputStream`.
+/// Fuzz targets for the tar and ZIP readers. For each archive that asaman accepts, they check that
+/// Python reads the same files. ZIP archives are also checked against the JDK's `ZipInputStream`.
 public final class ArchiveFuzzTarget {
   private static final ArchiveLimits LIMITS = new ArchiveLimits(1 << 24, 1000, 1000);
 

@@ -45,8 +45,8 @@ final class BufferedHeaderReaderTest {
     }
   }
 
-  /// Uses many long file names to force buffer refills. Some local headers exceed their 256-byte
-  /// buffer, and the central directory exceeds its 64 KiB buffer.
+  /// Uses many long file names, so that the ZIP headers do not fit in the reader's buffers. The
+  /// reader buffers 256 bytes for a local header and 64 KiB for the central directory.
   @Test
   void readsZipHeadersAcrossBufferBoundaries() throws IOException {
     List<String> names =

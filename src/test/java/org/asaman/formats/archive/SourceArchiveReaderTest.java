@@ -377,7 +377,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void rejectsMissingFileOrDirectoryAsArchive() {
+  void failsIfArchiveIsMissingOrIsDirectory() {
     AsamanException missingFileError =
         catchThrowableOfType(
             AsamanException.class, () -> ArchiveMemberRecorder.read(folder.resolve("p-1.tar.gz")));

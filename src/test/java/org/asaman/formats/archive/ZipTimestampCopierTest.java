@@ -52,7 +52,7 @@ class ZipTimestampCopierTest {
   }
 
   @Test
-  void keepsTimestampIfReferenceZipLacksTheFile() throws IOException {
+  void copiesTimestampsOnlyForFilesInBothZips() throws IOException {
     Path olderZip = writeZip("early.zip", 1_600_000_000, "a");
     Path newerZip = writeZip("late.zip", 1_700_000_000, "a", "b");
     Path target = folder.resolve("target.zip");

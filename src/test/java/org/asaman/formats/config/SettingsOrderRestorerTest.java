@@ -29,7 +29,7 @@ final class SettingsOrderRestorerTest {
           patches              | "b", "a"             | "a", "b"             | false
           config-settings.args | "b", "a"             | "a", "b"             | false
           """)
-  void reordersListsToMatchLockFileUnlessOrderMatters(
+  void restoresLockedOrderOnlyForOrderInsensitiveSettings(
       String key, String lockedValues, String currentValues, boolean matchesLock)
       throws IOException {
     Files.writeString(folder.resolve("a"), "first");

@@ -138,7 +138,7 @@ final class OssRebuildAttestationTest {
   /// OSS Rebuild's `custom_stabilizers` are per-package rules for ignoring differences. They can
   /// hide whole files from the comparison, so such an attestation is not trusted.
   @Test
-  void rejectsRebuildComparedWithCustomIgnoreRules() {
+  void rejectsAttestationWithCustomIgnoreRules() {
     String buildFixJson = "{\"custom_stabilizers\": [{\"reason\": \"x\"}]}";
     assertThatExceptionOfType(AttestationRejectedException.class)
         .isThrownBy(() ->

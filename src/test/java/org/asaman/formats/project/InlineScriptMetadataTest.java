@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +37,7 @@ class InlineScriptMetadataTest {
     assertThat(ProjectDependencyFiles.resolveDependencyFile(script)).isEqualTo(lock);
     assertThat(DependencyFileReader.isLock(lock)).isTrue();
     assertThat(ConfigReader.readForInput(lock, _ -> {}).verify())
-        .isEqualTo(VerificationConfig.NONE.withFlagIf(VerificationFlag.STRICT, true));
+        .isEqualTo(VerificationConfig.NONE.withFlagIf(BooleanVerificationSetting.STRICT, true));
   }
 
   @Test

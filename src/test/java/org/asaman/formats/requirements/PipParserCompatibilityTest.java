@@ -53,7 +53,7 @@ class PipParserCompatibilityTest {
 
   @ParameterizedTest
   @MethodSource("recordedCases")
-  void parsesRequirementsLikePipExceptForKnownRejections(RecordedCase testCase) throws IOException {
+  void parsesLikePipExceptForKnownDifferences(RecordedCase testCase) throws IOException {
     for (Map.Entry<String, JsonNode> file : testCase.json().get("files").properties()) {
       Path path = folder.resolve(file.getKey());
       Files.createDirectories(path.getParent());

@@ -10,16 +10,17 @@ final class PypaPackagingComparison {
   private final JsonMapper json = new JsonMapper();
   private final LegacyPep440 pep440Command = new LegacyPep440();
 
-  /// Answers a query with asaman's parsers, as `{"ok": …}` or `{"error": "…"}`.
+  /// Runs a test case, such as "parse this version", through asaman's parsers. Returns `{"ok":
+  /// result}` or `{"error": message}`.
   JsonNode evaluate(JsonNode query) {
     return json.readTree(pep440Command.answer(query.toString()));
   }
 
-  /// Returns true if asaman's result equals that of Python's `packaging`. For input that asaman
-  /// deliberately rejects, expects an error instead.
+  /// Returns true if asaman and Python's `packaging` library gave the same result. Where asaman is
+  /// deliberately stricter, returns true if asaman gave an error.
   static boolean matchesPackaging(JsonNode query, JsonNode expected, JsonNode actual) {
-    // `packaging` accepts the invalid name `a_`, normalized to `a-`. asaman rejects it, as indexes
-    // do.
+    // The `packaging` library accepts invalid project names such as `foo_`, and returns `foo-`.
+    // asaman rejects such names, as package indexes do.
     boolean hasInvalidName = expected.at("/ok/name").asString("").endsWith("-");
     return expected.has("ok") && !isDeliberatelyRejected(query) && !hasInvalidName
         ? actual.equals(expected)

@@ -55,7 +55,7 @@ final class TomlCommentCollapserTest {
   }
 
   @Test
-  void placeholderCommentsDoNotLeakIntoWrittenToml() {
+  void writesNoPlaceholdersForCollapsedComments() {
     String text =
         TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]", "")
             .toToml(Set.of("a"), Set.of());

@@ -108,7 +108,7 @@ final class TomlEditTest {
   }
 
   @Test
-  void repeatedEditDoesNotDuplicateItsComment() {
+  void applyingSameEditTwiceAddsCommentOnlyOnce() {
     TomlEdit.Change change = new TomlEdit.Change.AppendElements(List.of("a"), "why");
     assertThat(setKey(change, setKey(change, "[t]\n##mine\nkey = []\n")))
         .isEqualTo("[t]\n##mine\n# why\nkey = [\"a\", \"a\"]\n");

@@ -133,7 +133,8 @@ class CanonicalWheelTest {
     TestWheelBuilder builder =
         complexWheel().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
     for (int i = 0; i < 4; i++) {
-      byte[] content = new byte[3 << 20]; // Only two such files fit in the 8 MiB cache.
+      // ValidatedWheel caches only 8 MiB, so two of these fit.
+      byte[] content = new byte[3 << 20];
       new Random(i).nextBytes(content);
       Arrays.fill(content, 1000, 2 << 20, (byte) i);
       builder = builder.file("demo/large-" + i, content, 0100644);
@@ -209,7 +210,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void indexUploadCheckRejectsZipDataDescriptors() throws Exception {
+  void zipWithDataDescriptorsViolatesIndexUploadRules() throws Exception {
     Path wheel = folder.resolve(TestWheelBuilder.FILE_NAME);
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(wheel))) {
       out.putNextEntry(new ZipEntry("demo/__init__.py"));

@@ -48,7 +48,7 @@ final class NativeWheelTagTest {
   }
 
   @Test
-  void rejectsFreeThreadedTagOnlyInFileName() {
+  void rejectsWheelIfFileNameIsFreeThreadedButMetadataIsNot() {
     assertThatThrownBy(
             () -> open("cp313-cp313t-linux_x86_64", "", "Tag: cp313-cp313-linux_x86_64\n").close())
         .isInstanceOf(AsamanException.class);

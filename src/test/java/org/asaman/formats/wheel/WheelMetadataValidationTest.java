@@ -162,7 +162,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void acceptsTagsOnSeparateLinesOrCombined() {
+  void acceptsMultipleTagsOnOneLineOrSeparateLines() {
     for (String tags : List.of("Tag: py2-none-any\nTag: py3-none-any", "Tag: py2.py3-none-any")) {
       TestWheelBuilder wheel =
           new TestWheelBuilder()
@@ -201,7 +201,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsBuildTagOnlyInFileName() {
+  void rejectsBuildTagMissingFromWheelMetadata() {
     assertThat(validationErrors(new TestWheelBuilder().named("demo-1.0-1a-py3-none-any.whl")))
         .containsExactly(WHEEL_PATH + ": gives as build number none, but the file name says 1a");
   }
@@ -301,7 +301,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsScriptPathTraversalInDoubleBracketSection() {
+  void rejectsPathTraversalEvenIfSectionHeaderHasExtraBrackets() {
     assertThat(entryPointErrors("[[console_scripts]]\n../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script '../b': not a file name");
   }

@@ -301,7 +301,7 @@ class WheelRecordValidationTest {
   }
 
   @Test
-  void rejectsHashForSignatureFile() {
+  void rejectsRecordThatListsHashOfItsOwnSignature() {
     TestWheelBuilder wheel =
         wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + recordLine(RECORD + ".jws", "{}"))
             .file(RECORD + ".jws", "{}");

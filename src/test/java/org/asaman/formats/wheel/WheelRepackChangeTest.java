@@ -40,10 +40,11 @@ class WheelRepackChangeTest {
     return new TestWheelBuilder().file("demo/z.txt", "z".repeat(1000));
   }
 
-  /// Zips a sample wheel in a non-canonical way, and returns the changes that canonicalizing it
-  /// reports.
+  /// Zips a sample wheel in an unusual way, and then canonicalizes it. Returns the reported
+  /// changes.
   ///
-  /// @param variant how to zip the wheel, such as `reversed` or `stored`
+  /// @param variant how to zip the wheel, such as `reversed` (file order) or `stored` (no
+  ///   compression)
   private List<String> changesAfterRepacking(String variant)
       throws IOException, InterruptedException {
     Path wheel = canonicalize(sampleWheel().writeTo(folder)).file();
@@ -99,7 +100,7 @@ class WheelRepackChangeTest {
   }
 
   @Test
-  void reportsSortingAndCrlfRemovalInRecordFile() throws Exception {
+  void reportsThatRecordFileWasSortedAndConvertedToLf() throws Exception {
     assertThat(changesAfterRepacking("record-crlf"))
         .containsExactly(
             TIMESTAMP_CHANGE,

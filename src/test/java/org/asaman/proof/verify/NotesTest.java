@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -64,8 +64,8 @@ class NotesTest {
     return new Policy(
             require,
             VerificationConfig.NONE
-                .withFlagIf(VerificationFlag.REPOSITORY, true)
-                .withFlagIf(VerificationFlag.STRICT, strict))
+                .withFlagIf(BooleanVerificationSetting.REPOSITORY, true)
+                .withFlagIf(BooleanVerificationSetting.STRICT, strict))
         .decide(List.of(wheel), Coverage.NONE)
         .passes();
   }

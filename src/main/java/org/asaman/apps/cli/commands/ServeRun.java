@@ -34,7 +34,7 @@ import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -105,8 +105,8 @@ final class ServeRun implements Jobs {
             UnixFileOwnership.readVerifyConfig(
                     ProjectDependencyFiles.settingsLookupPath(options.settings()))
                 .verify()
-                .withFlagIf(VerificationFlag.REPOSITORY, options.repository)
-                .withFlagIf(VerificationFlag.STRICT, options.policy == ServePolicy.STRICT));
+                .withFlagIf(BooleanVerificationSetting.REPOSITORY, options.repository)
+                .withFlagIf(BooleanVerificationSetting.STRICT, options.policy == ServePolicy.STRICT));
     options.machineCode.check(policy);
     // A server builds what strangers ask for, so output earns a build no more time.
     options.common.timeout =

@@ -29,7 +29,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
-import org.asaman.formats.config.VerificationFlag;
+import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -347,8 +347,8 @@ public class VerifyCommand extends ProgramCommand {
                 required,
                 config
                     .verify()
-                    .withFlagIf(VerificationFlag.REPOSITORY, repository)
-                    .withFlagIf(VerificationFlag.STRICT, strict)));
+                    .withFlagIf(BooleanVerificationSetting.REPOSITORY, repository)
+                    .withFlagIf(BooleanVerificationSetting.STRICT, strict)));
     VerifyOptions options =
         new VerifyOptions(
             ProgramVersion.text(),

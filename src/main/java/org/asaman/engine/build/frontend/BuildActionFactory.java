@@ -95,14 +95,14 @@ public final class BuildActionFactory {
     BUILD
   }
 
-  /// Creates the action for one call of the build backend. Its cache key omits the system's
-  /// compilers, because they cannot affect a pure Python wheel. For other wheels, also call
-  /// [#withToolchain].
+  /// Creates the action that runs the build backend once.
   ///
-  /// @param environment the digest of the build's virtual environment, or empty with
-  ///   `--no-isolation`
-  /// @param satisfiedRequirements the build requirements that are already installed. An empty
-  ///   `Optional` treats every requirement as installed
+  /// The action's cache key omits the system's compilers, because they cannot affect a pure Python
+  /// wheel. For a native wheel, add them with [#withToolchain].
+  ///
+  /// @param environment the digest of the build's virtual environment; absent with `--no-isolation`
+  /// @param satisfiedRequirements the installed build requirements; if absent, the build does not
+  ///   check for missing requirements
   public BuildAction create(
       SourcePackage source,
       Optional<Digest> environment,
@@ -250,9 +250,9 @@ public final class BuildActionFactory {
 
   /// Returns the text of `runner.py`, the script that calls the build backend.
   ///
-  /// The script checks that the sandbox has the expected interpreter. Outside Linux, parts of that
-  /// check are removed: there is no sandbox or `/proc`, and Homebrew's Python changes its prefix at
-  /// startup.
+  /// The script checks that it runs on the expected Python, using `/proc/self/maps` and
+  /// `sys.base_prefix`. Those two checks are disabled outside Linux: `/proc` does not exist there,
+  /// and Homebrew's Python changes its prefix at startup.
   static String loadRunnerScript(String platform) {
     String script = ClasspathResources.text("engine/frontend/runner.py");
     return platform.startsWith("linux")

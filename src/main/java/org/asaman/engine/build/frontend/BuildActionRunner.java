@@ -103,7 +103,8 @@ public final class BuildActionRunner {
     return result;
   }
 
-  /// Runs a sandboxed command without a package's source tree or package-specific compilers.
+  /// Runs a helper command in the sandbox. Unlike a build, the command gets no source tree and no
+  /// extra compilers.
   public BuildActionResult execute(String subject, String phase, BuildAction action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
@@ -141,8 +142,8 @@ public final class BuildActionRunner {
     return executor.execute(action, observer);
   }
 
-  /// Tells `executor` how to obtain the large input directories: the source, the compilers and the
-  /// build environment. The executor can then prepare them in the form that it needs.
+  /// Registers the build's large input directories with the executor: the source, the compilers and
+  /// the build environment. The executor loads them on demand.
   public void registerInputs(
       BuildActionExecutor executor,
       SourcePackage source,

@@ -6,7 +6,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Caches the duration of each package's most recent slow build, as an estimate for the next one.
+/// Remembers how long each package took to build, in order to estimate future build times. Builds
+/// under 30 seconds are not recorded.
 public record BuildDurationCache(CacheStore store) {
   private static final Duration MIN_RECORDED_DURATION = Duration.ofSeconds(30);
 

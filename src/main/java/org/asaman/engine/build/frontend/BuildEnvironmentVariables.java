@@ -48,8 +48,8 @@ public record BuildEnvironmentVariables(
     return variant.buildRoot() + "/" + release.name() + "-" + release.version();
   }
 
-  /// Returns build conditions that hide the system's programs: `PATH` contains only the `bin`
-  /// folder of the build's virtual environment.
+  /// Returns a copy of `variant` whose `PATH` contains only the `bin` folder of the build's virtual
+  /// environment.
   static BuildVariant withoutSystemPrograms(SourcePackage source, BuildVariant variant) {
     return variant.withVariable("PATH", scriptsDirectory(source.release(), variant));
   }
@@ -77,8 +77,8 @@ public record BuildEnvironmentVariables(
 
   /// Returns all environment variables of a build, including those from the package's settings.
   ///
-  /// A reproducibility test may run the build in another directory. `HOME`, `TMPDIR` and
-  /// `-ffile-prefix-map` then keep the default path, so that the test changes only one thing.
+  /// A reproducibility test may move the build to another directory. `HOME`, `TMPDIR` and
+  /// `-ffile-prefix-map` deliberately stay the same, so that the directory is the only difference.
   public SortedMap<String, String> forBuild(SourcePackage source, BuildVariant variant) {
     return forBuild(
         source.release(),

@@ -5,11 +5,10 @@ import org.asaman.formats.problem.SuggestedBuildSettings;
 
 /// A suggestion for fixing a failed build.
 ///
-/// @param text the message, or an empty string if the cause is unknown. Any lines after the first
-///   show the settings to add
-/// @param suggestedSettings the settings to add, present only if `asaman sync --fix` may apply them
-/// @param isAlreadyApplied true if the settings already contain the fix, so the failure may have
-///   another cause
+/// @param text one line of advice, optionally followed by example settings; empty if the cause is
+///   unknown
+/// @param suggestedSettings the settings that `asaman sync --fix` can add automatically, if any
+/// @param isAlreadyApplied true if the user has already applied this fix and the build still failed
 public record BuildFailureHint(
     String text, Optional<SuggestedBuildSettings> suggestedSettings, boolean isAlreadyApplied) {
   public static BuildFailureHint of(String text) {

@@ -46,11 +46,11 @@ record BuildFixAdvisor(
   /// Where a build's tools, such as setuptools, come from. This decides how the user can add a
   /// missing tool.
   enum BuildToolSource {
-    /// The build requirements of a third-party package.
+    /// The tools come from the build requirements that a third-party package declares.
     PACKAGE,
-    /// The build requirements of the user's project.
+    /// The tools come from the build requirements that the user's own project declares.
     PROJECT,
-    /// The packages already installed in the interpreter (`--no-isolation`).
+    /// The build uses the tools already installed in the Python environment (`--no-isolation`).
     INTERPRETER
   }
 
@@ -113,8 +113,8 @@ record BuildFixAdvisor(
         .findFirst();
   }
 
-  /// Returns true if the user's `libraries` setting already decides on a library. It may include it
-  /// (`zlib`), exclude it (`!zlib`), or exclude everything with an empty list.
+  /// Returns true if the user's `libraries` setting explicitly includes (`zlib`) or excludes
+  /// (`!zlib`) a library. An empty list excludes all libraries.
   private boolean isLibraryConfigured(String library) {
     return config
         .libraries()
@@ -364,8 +364,10 @@ record BuildFixAdvisor(
   }
 
   /// Returns true if a build requirement from an untrusted sdist is safe to write into the user's
-  /// settings. Only a known package name with version specifiers is safe, such as `cython<3`. The
-  /// extra `[toml]` is also allowed.
+  /// settings.
+  ///
+  /// It must name a well-known build tool or one of the application's dependencies. Only version
+  /// specifiers and the `[toml]` extra may follow the name.
   private boolean isSafeToCopy(Requirement requirement) {
     return knownProjects().anyMatch(requirement.name()::equals)
         && requirement
@@ -393,8 +395,9 @@ record BuildFixAdvisor(
             .noneMatch(intersection::contains);
   }
 
-  /// Returns manual instructions for adding a build tool, or empty if asaman's settings can add it.
-  /// The user must act by hand when building their own project or using `--no-isolation`.
+  /// Returns a hint that tells the user how to add a missing build tool by hand. This is needed
+  /// only for the user's own project and with `--no-isolation`. Otherwise returns empty, because an
+  /// asaman setting can add the tool.
   private Optional<BuildFailureHint> findManualFixHint(String message) {
     return switch (toolSource) {
       case PACKAGE -> Optional.empty();
@@ -418,8 +421,9 @@ record BuildFixAdvisor(
   /// Converts suggested settings into a hint. An empty suggestion means that the fix is already
   /// applied.
   ///
-  /// `asaman sync --fix` may apply the settings only if the failed package is well known or a
-  /// dependency of the application. Any other package name was chosen by an untrusted sdist.
+  /// `asaman sync --fix` may write settings only for well-known packages and the application's
+  /// dependencies. Otherwise a malicious sdist could have settings written for any package, by
+  /// naming it as a build requirement.
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
         ? BuildFailureHint.alreadyApplied(message + ", though it has the setting for that")

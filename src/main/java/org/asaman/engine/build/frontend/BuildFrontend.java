@@ -59,12 +59,12 @@ public record BuildFrontend(
 
   /// The inputs and result of one call of the build backend.
   ///
-  /// @param pureAction the cache key for a pure Python wheel, which ignores the system's compilers
-  /// @param toolchainAction the cache key that includes the compilers. Equals `pureAction` after a
-  ///   cache hit on that key
+  /// @param pureAction the action under which a pure Python wheel is cached. It does not depend on
+  ///   the installed compilers
+  /// @param toolchainAction the same action, but tied to the installed compilers. If a pure Python
+  ///   wheel was found in the cache, this is just `pureAction`
   /// @param environment the build's virtual environment, or empty with `--no-isolation`
-  /// @param satisfiedRequirements the requirements known to be installed, or an empty `Optional` if
-  ///   they were not checked
+  /// @param satisfiedRequirements the requirements known to be installed, if they were checked
   /// @param dynamicRequirements the additional requirements from `get_requires_for_build_wheel`
   /// @param previousAttempts the earlier calls, in which the backend reported missing requirements
   public record Attempt(
@@ -198,7 +198,8 @@ public record BuildFrontend(
                 && pin.version().compareTo(SETUPTOOLS_WITH_BDIST_WHEEL) < 0);
   }
 
-  /// Resolves and fetches the build tools for the first call of a package's backend.
+  /// Resolves and downloads the build requirements that are known before the build backend runs.
+  /// The backend may request more later.
   public List<BuildToolWheel> fetchInitialTools(
       SourcePackage source, BuildRequirementProvider provider) {
     return provider
@@ -275,8 +276,8 @@ public record BuildFrontend(
             + BuildBackendResponse.abbreviate(dynamicRequirements.getLast()));
   }
 
-  /// Returns the requirement strings that count as installed: `seenRequirements`, plus the bare
-  /// name of every package in the build environment.
+  /// Returns the requirements that the build environment is known to satisfy: those that were
+  /// already requested, plus the name of each installed package.
   private static List<String> listSatisfiedRequirements(
       Set<String> seenRequirements, ResolvedBuildRequirements requirements) {
     return Stream.concat(
@@ -295,10 +296,10 @@ public record BuildFrontend(
     }
   }
 
-  /// Caches a successful build and returns its cache key.
+  /// Caches a successful build, and returns the action that serves as its cache key.
   ///
-  /// Compilers cannot affect a pure Python wheel, so its key omits them. The backend calls that
-  /// listed that wheel's build requirements are then cached without the compilers too.
+  /// Compilers cannot affect a pure Python wheel. For such a wheel, this attempt and all previous
+  /// attempts are cached under keys that omit the compilers.
   public BuildAction cacheResult(Attempt attempt, boolean isPure) throws InterruptedException {
     BuildAction action = isPure ? attempt.pureAction() : attempt.toolchainAction();
     cacheResult(action, attempt);

@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// Saves build logs for the user to read, and turns failed builds into errors with a log excerpt
 /// and a hint.
 ///
-/// @param isolation false with `--no-isolation`
+/// @param isolation false if the user passed `--no-isolation`
 /// @param applicationPackages the application's dependencies, each with its allowed versions
 public record BuildLogs(
     CacheStore store,

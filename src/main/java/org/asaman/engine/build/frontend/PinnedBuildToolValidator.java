@@ -16,9 +16,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Requirement;
 
-/// Validates the build tools that a lock file or similar file pins for a package. No required tool
-/// may be missing. No extra tool may be added: each must be required by the package, its build
-/// backend or the user's settings.
+/// Checks that a package's pinned build tools are exactly the ones it needs. A tool is needed if
+/// the package, its build backend or the user's settings require it.
 public final class PinnedBuildToolValidator {
   private final CacheStore store;
   private final Map<String, String> markers;
@@ -40,11 +39,10 @@ public final class PinnedBuildToolValidator {
         throws InterruptedException;
   }
 
-  /// Throws if the pinned build tools include an unneeded tool, lack a required one, or violate a
-  /// build constraint.
+  /// Checks the pinned build tools. Throws if a tool is unneeded, is missing, or violates a build
+  /// constraint.
   ///
   /// @param allowedRequirements tools that may be pinned although the package does not declare them
-  /// @param variant supplies the build's environment variables
   void check(
       SourcePackage source,
       BuildRequirementProvider.Locked provider,
@@ -107,11 +105,12 @@ public final class PinnedBuildToolValidator {
     }
   }
 
-  /// Throws if the lock file's choice of Python patch release changes the build requirements or
-  /// constraints.
+  /// Throws if the build requirements or constraints depend on a Python patch version that the user
+  /// did not choose.
   ///
-  /// For example, the user configures Python 3.12 and the lock pins 3.12.4. That pin alone must not
-  /// switch a requirement on or off through a marker such as `python_full_version >= "3.12.4"`.
+  /// For example, the user asks for Python 3.12, and the build lock pins 3.12.4. A requirement with
+  /// the marker `python_full_version >= "3.12.4"` could then be switched on or off just by editing
+  /// the build lock.
   private void requireSameMarkerResults(
       SourcePackage source, PinnedBuildInputsFile pinFile, BuildToolDependencyGraph graph) {
     List<List<String>> differences =

@@ -68,8 +68,8 @@ public final class RustCrateProvider {
     boolean needsCrates =
         !source.cargo().isEmpty()
             && installedTools.map(RustCrateProvider::hasRustBuildTool).orElse(true);
-    // The crates in the lock file end up in the SBOM, so validate them even if the build does not
-    // use them.
+    // The wheel's SBOM lists the crates from the build lock, so validate them even if the build
+    // does not use them.
     if (provider instanceof BuildRequirementProvider.Locked locked
         && locked
             .crates()
@@ -96,8 +96,8 @@ public final class RustCrateProvider {
 
   /// Returns advice on how to pin Rust crate versions.
   ///
-  /// For a dependency, asaman's lock file can pin them. The user's own project needs a `Cargo.lock`
-  /// instead, so that asaman's lock file stays valid when later commits change the crates.
+  /// The build lock pins crates only for third-party packages. The user's own project needs a
+  /// `Cargo.lock`. Otherwise, every change to its crates would make the build lock outdated.
   private static String pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->

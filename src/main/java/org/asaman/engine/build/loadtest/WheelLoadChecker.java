@@ -55,9 +55,10 @@ public record WheelLoadChecker(
   /// The test result, and the error to report if the wheel must be rejected.
   public record Verdict(WheelLoadResult result, Optional<Problem> rejection) {}
 
-  /// Returns true if the wheel needs a load test (a trial import), which runs only on Linux. It
-  /// does if the package has native code, in this build or in its published wheel. The `imports`
-  /// setting also turns the check on.
+  /// Returns true if asaman should test that the wheel can be imported.
+  ///
+  /// The test runs only on Linux. It is needed if the built or the published wheel has native code,
+  /// or if the package has an `imports` setting.
   public static boolean needsTest(BuiltWheel wheel, PublishedWheelFileList publishedPaths) {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
@@ -385,8 +386,9 @@ public record WheelLoadChecker(
       PublishedWheelFileList publishedPaths) {
     return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
-      // A missing library could belong to a dependency that was not installed. That is ruled out if
-      // auditwheel already found all libraries during the build.
+      // A missing library is the wheel's fault if all dependencies were installed, or if the wheel
+      // is supposed to bundle its libraries. Otherwise, a missing dependency might provide the
+      // library.
       case LIBRARY -> hasAllDependencies || system.bundlesLibraries();
       case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->

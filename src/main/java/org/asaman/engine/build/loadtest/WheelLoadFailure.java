@@ -18,7 +18,8 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     EMBEDS_PYTHON("%s embeds Python (%s)"),
     LIBRARY("%s needs the missing library %s"),
     SYMBOL("%s has the undefined symbol %s"),
-    /// An undefined symbol that a dependency might define.
+    /// An undefined symbol that may be harmless, because one of the wheel's dependencies could
+    /// provide it at run time.
     SHARED_SYMBOL("%s has the undefined symbol %s"),
     /// A missing library that the user's system is expected to provide: a GPU driver, or one from
     /// the `system-libraries` setting.
@@ -30,8 +31,8 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     DEPENDENCY("import %s does not find the module %s"),
     /// A missing module inside one of the wheel's own packages.
     OWN_MODULE("import %s does not find its own module %s"),
-    /// A binary that does not load on its own, but may work as a plug-in or when started by a
-    /// script.
+    /// A binary cannot find a library or symbol when loaded on its own. It may still work if a host
+    /// program or wrapper script provides what is missing.
     NEEDS_HOST("%s does not find %s by itself"),
     TIMEOUT("import %s takes more than %s s"),
     IMPORT_ERROR("import %s fails: %s"),

@@ -118,9 +118,8 @@ public final class IncompleteWheelCheck {
   /// Returns advice for the user when the published wheel contains a shared library that the built
   /// wheel lacks.
   ///
-  /// The usual advice is to add the library to the `libraries` setting. That cannot help if the
-  /// build already had the library, or if only a prebuilt dependency would link it. The advice is
-  /// then to use the published wheel.
+  /// Normally suggests adding the library to the `libraries` setting. If the build would ignore the
+  /// library anyway, suggests using the published wheel.
   private String missingLibraryHint(
       BuiltWheel wheel,
       List<String> paths,

@@ -33,8 +33,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// Remembers which wheels the previous `asaman build` produced. If no input has changed, the next
 /// run restores those wheels and skips all other work.
 public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path output) {
-  /// Returns the cache for this build's results. Returns empty if asaman could not detect a change
-  /// in the build's inputs, as with an unpinned requirement or a remote `--find-links` URL.
+  /// Returns the cache for this build's results. Returns empty if the build's inputs can change
+  /// without asaman noticing, as with an unpinned requirement or a remote `--find-links` URL.
   ///
   /// @param machineState describes the machine's Python, compilers and indexes, for the cache key
   public static Optional<LastBuildResultCache> of(
@@ -61,9 +61,9 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
         || findLinksFolders.size() < plan.indexOptions().findLinks().size()) {
       return Optional.empty();
     }
-    // Environment variables can change the requirements and the uv or pip settings, so the cache
-    // key includes their effective values. It also includes today's date, because some responses
-    // from the package index expire after a day.
+    // The key includes the parsed requirements and uv or pip settings, because environment
+    // variables can change them without any file changing. It includes today's date, because some
+    // responses from the package index expire after a day.
     List<?> key =
         List.of(
             request,

@@ -128,9 +128,9 @@ public final class LastRunCache implements ProgressListener {
     }
     FileAccessTracker.forEachQuery((query, firstResult) -> {
       if (!isWatched.test(query.path())) {
-        // The command may have written to the watched paths, so record their current state. For
-        // other files, record the state that the command first saw. An edit by someone else during
-        // the run then invalidates the cache.
+        // Record each file as the command first saw it, so that an edit during the run invalidates
+        // the cached result. Paths passed to `watch` and the cache folder are exceptions. The
+        // command itself may write to them, so record their current state.
         SortedMap<Path, String> watchedFiles = query.execute();
         watchedFiles.keySet().removeIf(isWatched.negate());
         SortedMap<Path, String> result = new TreeMap<>(firstResult);

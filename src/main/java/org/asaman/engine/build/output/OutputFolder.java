@@ -123,8 +123,7 @@ public final class OutputFolder {
     return target;
   }
 
-  /// Returns true if the output folder has a file from before this run with the same name but
-  /// different content.
+  /// Returns true if writing this file would overwrite different content from an earlier run.
   boolean wouldReplace(String fileName, Digest content) {
     Path target = folder.resolve(fileName);
     return !writtenWheels.containsKey(fileName)

@@ -34,9 +34,9 @@ import org.asaman.formats.wheel.WheelName;
 /// @param location the folder or the requirements file
 /// @param hint tells the user what to do about a missing wheel
 /// @param byRelease suppliers that open and validate each wheel on demand
-/// @param warnings a message for each ignored `.whl` file, such as one with an invalid name
-/// @param isOwnWheel returns true for a wheel that belongs here although it has no `*.build.json`
-///   record, such as one that asaman downloaded
+/// @param warnings a message for each ignored `.whl` file
+/// @param isOwnWheel recognizes wheels that need no build record (`*.build.json`), such as those
+///   that asaman downloaded
 public record WheelFolder(
     Path location,
     String hint,
@@ -69,8 +69,8 @@ public record WheelFolder(
 
   /// Lists the wheels in a folder, without opening them yet. A missing folder counts as empty.
   ///
-  /// @param requirements the user's requirements file. Wheels with the same Unix owner as this file
-  ///   pass the ownership check
+  /// @param requirements the requirements file. Its Unix owner is trusted to put wheels into a
+  ///   shared folder such as `/tmp`
   public static WheelFolder scan(Path folder, Path requirements, Predicate<Path> isOwnWheel) {
     WheelFolder wheels =
         new WheelFolder(

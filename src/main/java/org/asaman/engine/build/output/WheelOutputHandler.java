@@ -50,7 +50,7 @@ public record WheelOutputHandler(
     YankedReleaseCheck yankedCheck,
     WheelLoadChecker loadTester,
     AvailableDependencyWheels completedWheels,
-    ReusableWheelTracker reusableWheels,
+    CrossPythonWheelReuse reusableWheels,
     Supplier<Set<WheelTag>> supportedTags,
     ProgressListener listener)
     implements BuildResultHandler<WheelOutputHandler.PendingOutcome> {

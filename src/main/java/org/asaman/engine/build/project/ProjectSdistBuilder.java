@@ -159,8 +159,8 @@ public record ProjectSdistBuilder(
                         .map(commitTime -> ExcludeNewerCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
             .orElse(ExcludeNewerCutoff.today(Instant.now()));
-    // The existing sdist records a cutoff date, which `asaman verify` uses to resolve build tools.
-    // So do not build its wheels with an earlier date.
+    // If the sdist was already built with a later cutoff date, use that date for the wheels too.
+    // `asaman verify` will use the sdist's date when it rebuilds the wheels.
     if (existingSdist.isPresent()
         && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
       return existingSdist.get().pins().cutoff();

@@ -16,8 +16,10 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the settings for building a project's sdist. The lookup uses a placeholder version,
-/// because the project's version is not known before the build.
+/// Reads the settings for building a project's sdist.
+///
+/// Settings are selected by package name and version. The project's version is unknown before the
+/// build, so a placeholder version is used.
 public final class ProjectSdistSettings {
 
   private ProjectSdistSettings() {}

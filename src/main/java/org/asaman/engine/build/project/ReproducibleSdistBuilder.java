@@ -126,8 +126,9 @@ public record ReproducibleSdistBuilder(
 
   /// Returns the modification time for the files in the sdist, in epoch seconds.
   ///
-  /// A release build uses the cutoff date (`exclude-newer`) of its build tools. `asaman verify`
-  /// later reads that date from the sdist to resolve the same tool versions.
+  /// If the sdist is built for publishing, this is normally the `exclude-newer` date used to
+  /// resolve its build tools. `asaman verify` can then read the date from the sdist and resolve the
+  /// same tool versions.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
     if (settings.layout() != OutputFolderLayout.RELEASE

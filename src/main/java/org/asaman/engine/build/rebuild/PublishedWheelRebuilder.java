@@ -55,9 +55,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
-/// Rebuilds published wheels from source for `asaman verify`, using one Python interpreter. The
-/// caller chooses the build tools and conditions. By default, a rebuilt wheel is left exactly as
-/// the build backend wrote it.
+/// Rebuilds published wheels from source for `asaman verify`, using one Python interpreter. By
+/// default, a rebuilt wheel is left exactly as the build backend wrote it.
 ///
 /// @param rebuilderFactory creates another rebuilder when different compilers are needed
 public record PublishedWheelRebuilder(
@@ -75,8 +74,10 @@ public record PublishedWheelRebuilder(
 
   /// Specifies the build tools for a rebuild.
   public sealed interface ToolSelection {
-    /// Resolves the package's build requirements plus the extra requirements in `pins`. Only
-    /// versions published before `cutoff` are considered.
+    /// The build tools are resolved from the package's build requirements.
+    ///
+    /// @param pins extra requirements to include in the resolution
+    /// @param cutoff the `--exclude-newer` date
     record Resolved(List<String> pins, Instant cutoff) implements ToolSelection {}
 
     /// Installs exactly the tools in `pins`, ignoring the package's declared build requirements.
@@ -126,8 +127,8 @@ public record PublishedWheelRebuilder(
     return rebuilderFactory.apply(systemFactory.pinToolchain(plan, toolchain));
   }
 
-  /// Returns a rebuilder whose sandbox contains only the conda packages of `toolchain`. Any
-  /// `--root` option is ignored.
+  /// Returns a rebuilder whose sandbox contains only the toolchain's conda packages, even if the
+  /// user chose a container image with `--root`.
   public PublishedWheelRebuilder withHermeticToolchain(PinnedToolchain toolchain, long epoch) {
     return rebuilderFactory.apply(
         systemFactory.pinToolchain(

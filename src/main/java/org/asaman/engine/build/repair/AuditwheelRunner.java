@@ -43,9 +43,10 @@ public record AuditwheelRunner(
   /// The result of one auditwheel run, with its parsed JSON output.
   record Response(BuildActionResult result, JsonNode json, boolean cached) {}
 
-  /// Runs the auditwheel wrapper script on a wheel, or reuses a cached result.
+  /// Runs auditwheel on a wheel through asaman's `repair.py` script, or reuses a cached result.
   ///
-  /// @param parameters the script's input. This method adds common fields, such as the wheel's name
+  /// @param parameters the JSON fields to pass to the script, besides standard ones such as the
+  ///   wheel's name
   /// @param responseFile the name of the JSON file that the script writes
   /// @param canReuse tests whether a cached result is still valid
   Response execute(

@@ -53,8 +53,8 @@ public record RepairedWheel(
                           && !license.matches("(?i).*\\bwith\\b.*")));
     }
 
-    /// Returns true if the wheel needs this package's license text but lacks it. Public domain
-    /// code, such as SQLite, needs none.
+    /// Returns true if the wheel lacks the license text of this bundled package. Public domain
+    /// code, such as SQLite, is exempt.
     public boolean isMissingLicenseText() {
       return !hasLicenseText
           && !owner.license().orElse("").matches("(?i)blessing|unlicense|.*public.domain.*");

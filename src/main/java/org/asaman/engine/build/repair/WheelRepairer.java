@@ -64,11 +64,11 @@ public record WheelRepairer(
   private record Inspection(
       Optional<String> platformTag, List<Library> libraries, boolean cached) {}
 
-  /// Repairs or strips a wheel if the settings call for it, as `--repair` and `--hermetic` do.
-  /// Returns empty if there is nothing to do.
+  /// Repairs or strips a wheel if an option such as `--repair` or `--hermetic` requires it. Returns
+  /// empty if there is nothing to do.
   ///
-  /// A wheel tagged `any` is normally skipped. Current `--hermetic` builds still repair it if it
-  /// has compiled code, or if the `include` setting adds files to it.
+  /// A wheel with the platform tag `any` is normally skipped. A hermetic build may still repair
+  /// such a wheel if it contains compiled code, or if the `include` setting adds files.
   public Optional<RepairedWheel> repairIfNeeded(
       SourcePackage source,
       BuildBackendResponse.Built wheel,

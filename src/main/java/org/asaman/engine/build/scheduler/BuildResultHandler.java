@@ -7,8 +7,10 @@ import org.asaman.engine.source.fetch.SourcePackage;
 /// Receives each built wheel or failed build, and turns it into a result of type `T`.
 public interface BuildResultHandler<T> {
 
-  /// Handles a successfully built wheel. It is safe to start subprocesses here: they die with their
-  /// parent thread, and this runs on a long-lived platform thread.
+  /// Handles a successfully built wheel.
+  ///
+  /// A subprocess is killed when the thread that started it ends. This method runs on a long-lived
+  /// platform thread, so it can safely start subprocesses.
   T onBuilt(BuiltWheel wheel) throws InterruptedException;
 
   /// Returns a result to reuse instead of building the package, such as a pure wheel already built
@@ -17,7 +19,8 @@ public interface BuildResultHandler<T> {
     return Optional.empty();
   }
 
-  /// Prepares for [#onBuilt] in the background while the package is being built.
+  /// Prefetches data that [#onBuilt] will need. Runs in the background while the package is being
+  /// built.
   default void prepare(SourcePackage source) {}
 
   /// Handles a package that produced no wheel.

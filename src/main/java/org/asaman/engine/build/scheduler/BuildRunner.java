@@ -120,8 +120,8 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
     return true;
   }
 
-  /// Prints how many build tools were built from source, and which were downloaded as wheels. The
-  /// summary at the end of the build does not list build tools.
+  /// Prints the number of build tools that were built from source, and the names of those that were
+  /// downloaded as wheels.
   private void reportBuildTools(List<TaskResult<T>> results) {
     Set<String> binaryTools = new LinkedHashSet<>();
     for (TaskResult<T> result : results) {

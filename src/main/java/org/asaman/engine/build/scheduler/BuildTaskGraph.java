@@ -73,8 +73,8 @@ record BuildTaskGraph(
     return prerequisites.stream().anyMatch(taskPrerequisites -> taskPrerequisites.contains(task));
   }
 
-  /// Returns the dependency graph of the build tools in the package's lock file. Returns empty
-  /// unless build tools are built from source.
+  /// Returns the dependency graph of the locked build tools. The graph exists only if build tools
+  /// are built from source.
   Optional<BuildDependencyGraph> dependencyGraph(PackageBuildPlan plan) {
     return plan.lockedPins().flatMap(pins -> Optional.ofNullable(graphsByLock.get(pins.file())));
   }

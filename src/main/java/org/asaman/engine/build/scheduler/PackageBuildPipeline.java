@@ -56,8 +56,10 @@ public final class PackageBuildPipeline {
     /// @return false to skip [#execute] for this package
     boolean prepare(int task, SourcePackage source);
 
-    /// Builds or locks the package. It is safe to start subprocesses here: they die with their
-    /// parent thread, and this runs on a long-lived platform thread.
+    /// Builds or locks the package.
+    ///
+    /// Runs on a long-lived platform thread, because a subprocess is killed when the thread that
+    /// started it ends.
     ///
     /// @param newestUploadTime waits for all sdists to download, and returns their latest upload
     ///   time
@@ -91,8 +93,8 @@ public final class PackageBuildPipeline {
     this.pendingSources = new CountDownLatch(plans.size());
   }
 
-  /// Returns how many builds that use all cores, such as Ninja or Cargo builds, may run at once.
-  /// Two keep the cores busier than one, but need enough memory for two compilers per core.
+  /// Returns how many multi-core builds (Ninja, Cargo) may run at once. Running two builds uses the
+  /// CPU better, but requires enough memory for two compiler processes per core.
   private static int maxMultiCoreBuilds() {
     long totalMemoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
@@ -111,8 +113,8 @@ public final class PackageBuildPipeline {
         () -> scheduler.run(jobs, task -> stopOnError(() -> execute(task))));
   }
 
-  /// Runs `step`, and cancels all pending tasks if it throws. Only fatal errors, such as a missing
-  /// sandbox, reach this method.
+  /// Runs `step`, and cancels all pending tasks if it throws. Steps throw only for errors that are
+  /// fatal to the whole run, such as a missing sandbox.
   private boolean stopOnError(ParallelTasks.InterruptibleRunnable step)
       throws InterruptedException {
     try {

@@ -7,10 +7,11 @@ import org.asaman.engine.build.loadtest.WheelLoadResult;
 /// The results of checking a newly built wheel. Do not rename these fields: they are stored as JSON
 /// keys.
 ///
-/// @param lacks the files that only the wheel on the index has; absent if the two were not compared
-/// @param lacksLibraries the libraries that only the wheel on the index bundles
+/// @param lacks the published wheel's files that the new wheel lacks; absent if the wheels were not
+///   compared
+/// @param lacksLibraries the published wheel's bundled libraries that the new wheel lacks
 /// @param copied the binaries that the build copied from the sdist instead of compiling them
-/// @param load the result of importing the wheel; absent if that check was not needed
+/// @param load the result of importing the new wheel; absent if that check was not needed
 public record WheelCheckResults(
     Optional<List<String>> lacks,
     List<String> lacksLibraries,

@@ -105,16 +105,15 @@ public final class BuildDependencyBuilder {
     this.listener = listener;
   }
 
-  /// Builds the wheel of a build requirement. This may recurse into [BuildDependencyBuilder],
-  /// because that package has build requirements too.
+  /// Builds the wheel of a build tool. The tool may need other tools to be built first, so calls
+  /// can be recursive.
   public interface BuildCallback {
     BuiltWheel build(PackageBuildPlan plan) throws InterruptedException;
 
     BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException;
   }
 
-  /// Selects whether a build tool without a usable wheel is built from source or fails the
-  /// resolution.
+  /// What to do if a build tool has no usable wheel: build the tool from source, or fail.
   public enum OnMissingWheel {
     BUILD,
     FAIL
@@ -226,8 +225,8 @@ public final class BuildDependencyBuilder {
   /// A tool that must be built from source, with the error to throw if that is not possible.
   private record MissingTool(Requirement requirement, AsamanException failure) {}
 
-  /// Examines a failed resolution for a build tool that could be built from source instead. That is
-  /// a tool with a path, git or URL source, or one that publishes no wheel.
+  /// Finds a build tool that failed to resolve because it must first be built from source. Such a
+  /// tool either publishes no wheel, or comes from a path, git repository or URL.
   private static Optional<Requirement> findMissingTool(
       Problem problem, InstallerConfig installer, Predicate<ProjectName> needsCustomSource) {
     if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError)
@@ -242,8 +241,8 @@ public final class BuildDependencyBuilder {
         .or(() -> UvError.findRequirementWithoutWheel(resolutionError));
   }
 
-  /// Builds a wheel for each build tool that the lock file pins only as source. Returns a copy of
-  /// `tools` that points to the new wheels.
+  /// Builds wheels for the tools that must be built from source according to the build lock.
+  /// Returns a copy of `tools` that refers to the new wheels.
   ResolvedBuildRequirements buildLockedTools(
       SourcePackage requester,
       ResolvedBuildRequirements tools,
@@ -281,8 +280,8 @@ public final class BuildDependencyBuilder {
             pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
       throw lockedTool.staleLockError();
     }
-    // A tool pinned as a wheel needs no build. With --build-deps=source, nothing is built here
-    // either: a separate step builds all tools in dependency order.
+    // Skip the build if the tool is pinned as a wheel. Also skip it with --build-deps=source, where
+    // a separate step builds all tools in dependency order.
     if (!lockedRequirement.isSourceOnly() || buildAllFromSource) {
       return pin;
     }
@@ -292,8 +291,9 @@ public final class BuildDependencyBuilder {
         new SdistFetchRequest.BuildTool(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
     toolIndexCheck.requireListed(sourceFetcher.fetch(request).toPin(lockedTool.pinFile(), sdist));
-    // When verifying, the lock must also pin this tool's own build requirements. Otherwise they
-    // would be resolved by date, and a tampered lock could choose that date.
+    // When verifying, the build lock must also pin this tool's own build requirements. Unpinned
+    // ones would be resolved as of a date in the build lock. An attacker could edit that date to
+    // select other versions.
     if (lockedTool.entry().isEmpty()
         && lockedTool.pinFile().strict()
         && lockedTool.pinFile().kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK) {
@@ -305,11 +305,11 @@ public final class BuildDependencyBuilder {
         .toPin();
   }
 
-  /// Returns true if the sdist at a requirement's URL or path is also published on the package
-  /// index.
+  /// Returns true if the build lock says that an sdist, given by URL or path, is also on the
+  /// package index. The build lock says so by recording an upload time.
   ///
-  /// The lock file marks such an sdist with an upload time. The lock is untrusted, so this method
-  /// checks the index and throws if the sdist is not there.
+  /// The build lock is untrusted, so this method asks the index, and throws if the sdist is not
+  /// there.
   private boolean isConfirmedByIndex(RequirementLine line, LockedTool lockedTool) {
     Optional<DistributionFile> datedSdist =
         lockedTool.lock().requestedPackages().stream()
@@ -340,8 +340,8 @@ public final class BuildDependencyBuilder {
     }
   }
 
-  /// If `requester` is a git dependency, returns `installer` extended with that dependency's
-  /// `[tool.uv.sources]`. That table may say where its build tools come from.
+  /// Adds a git dependency's own `[tool.uv.sources]` to the installer settings, because that table
+  /// may say where to get build tools. For other packages, returns the settings unchanged.
   private InstallerConfig withDependencySources(
       SourcePackage requester, InstallerConfig installer) {
     return requester.isCommit()
@@ -364,8 +364,8 @@ public final class BuildDependencyBuilder {
                     .isPresent());
   }
 
-  /// Returns true if the user points a build tool to an sdist that is also published on the package
-  /// index. Such a tool is treated like any other package from the index.
+  /// Returns true if the user specified a build tool as the URL or path of an sdist, and the
+  /// package index has the same sdist. Such a tool is treated as if it came from the index.
   private static boolean isCopyOfIndexSdist(
       ProjectName name, InstallerConfig installer, Predicate<RequirementLine> isListed) {
     return installer

@@ -37,8 +37,9 @@ public record BuildRecordFactory(
     return create(wheel, defaultToolchain);
   }
 
-  /// Returns the record of a wheel's build inputs, listing the compilers of `systemToolchain`
-  /// instead of the default ones.
+  /// Returns the record of a wheel's build inputs.
+  ///
+  /// @param systemToolchain supplies the system compiler versions to record
   public BuildRecord create(BuiltWheel wheel, Supplier<SystemToolchain> systemToolchain) {
     SourcePackage source = wheel.source();
     SortedMap<String, String> environment = variables.forBuild(source, BuildVariant.NONE);
@@ -67,7 +68,7 @@ public record BuildRecordFactory(
                     .toList(),
                 wheel.attempt().dynamicRequirements(),
                 source.configSettings(),
-                source.config().lockLinesWith(source.installer())),
+                source.config().toBuildRecordLines(source.installer())),
             describeBuildTools(wheel),
             crates.crates().stream().map(Object::toString).toList(),
             crates.generatedLocks(),

@@ -64,9 +64,10 @@ public final class BuildToolSelector {
     return select(plan, source, Optional::empty, wheelProviderFor(plan), OnMissingWheel.BUILD);
   }
 
-  /// Selects the build tools for one package, when several packages are built together.
+  /// Selects the build tools for one package of a batch.
   ///
-  /// @param newestUploadTime the upload time of the newest sdist among those packages
+  /// @param newestUploadTime when the batch's newest sdist was uploaded. This is a fallback
+  ///   `exclude-newer` date for resolving the tools
   /// @param fallbackProvider supplies the wheels of tools that were not built from source
   public BuildRequirementProvider select(
       PackageBuildPlan plan,
@@ -271,8 +272,9 @@ public final class BuildToolSelector {
   /// Returns the `exclude-newer` dates to try, in order, when resolving a package's build tools.
   /// They are based on the sdist's upload time.
   ///
-  /// Some mirrors report no upload times. In that case, the time in the lock file is tried first.
-  /// Today's date comes last, because the mirror may lack older tool versions.
+  /// If a mirror reports no upload time, it is taken from the application's lock file (such as
+  /// `uv.lock`). Today's date is then added as a fallback, because the mirror may lack older tool
+  /// versions.
   private List<ExcludeNewerCutoff> defaultCutoffs(
       SourcePackage source, Optional<Instant> newestUploadTime) {
     Optional<Instant> uploadTime =

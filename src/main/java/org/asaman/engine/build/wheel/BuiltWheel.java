@@ -12,12 +12,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelRepackChange;
 
-/// A validated wheel in the cache, with the inputs of its build. Despite its name, this record is
-/// also used for an sdist built from a project folder.
+/// A validated wheel in the cache, with the inputs of its build. This record can also hold an sdist
+/// built from a project folder.
 ///
-/// @param rawDigest the wheel exactly as the build backend wrote it
-/// @param toolWheel the file to install if another build requires this package. It includes
-///   auditwheel's changes only with `--hermetic`
+/// @param rawDigest the digest of the wheel as the build backend wrote it
+/// @param toolWheel the wheel to install when this package is a build requirement. This is the
+///   wheel from before auditwheel ran, except in hermetic builds
 /// @param prebuiltBinaries the native files that the build copied unchanged from the sdist
 /// @param changes what asaman changed to make the wheel reproducible
 /// @param action the build's cache key

@@ -29,14 +29,13 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Checks that the build tools in asaman's lock file are not newer than `exclude-newer`, or the
-/// equivalent setting of uv or pip.
+/// Checks that no locked build tool was uploaded after the `exclude-newer` date.
 ///
-/// Every build enforces the date that the lock was created with. `asaman verify` also enforces a
-/// fixed date in the project's files.
+/// Every build enforces the date saved in the build lock. `asaman verify` also enforces an absolute
+/// date in the project's settings.
 ///
-/// Relative limits such as `7 days`, and this machine's pip or uv configuration, cause only
-/// warnings. Otherwise the result would depend on when and where the check runs.
+/// A relative limit such as `7 days` causes only a warning. So does a limit in this machine's pip
+/// or uv configuration. Otherwise the result would depend on when and where the check runs.
 public record ExcludeNewerCheck(
     BuildRequest request,
     TargetSystem system,
@@ -98,11 +97,10 @@ public record ExcludeNewerCheck(
     }
   }
 
-  /// Throws if a conda compiler or library pinned specifically for `source` is newer than the
-  /// `exclude-newer` date.
+  /// Throws if the build uses a conda package that is newer than the `exclude-newer` date.
   ///
-  /// Conda packages that all builds share cause only a warning, because `asaman sync` does not
-  /// re-resolve them when that date changes.
+  /// Base packages, such as Python, cause only a warning. `asaman sync` keeps their versions when
+  /// the user changes the date, so it could not fix such an error.
   void checkCondaPackages(
       SourcePackage source, BuildPinSource.Locked pins, InstallerConfig installer) {
     Instant cutoff =
@@ -144,12 +142,12 @@ public record ExcludeNewerCheck(
     return pin.isFromProject() || (pin.isSourceOnly() && lock.releases().contains(tool));
   }
 
-  /// Chooses which file of a build tool's release to compare with `exclude-newer`. Normally returns
-  /// the name of the pinned file.
+  /// Returns the name of the pinned wheel or sdist, whose upload time must be before the
+  /// `exclude-newer` date.
   ///
-  /// Returns empty to mean the release's earliest file. This applies to a tool with its own
-  /// `exclude-newer-package` date, and to sdists with `build-deps = "source"`. In both cases,
-  /// `asaman lock` accepts files that were added to a release later.
+  /// Returns empty if only the release's first upload must be before that date. `asaman lock` uses
+  /// this looser rule for a tool with its own `exclude-newer-package` date, and for sdists with
+  /// `build-deps = "source"`.
   private static Optional<String> fileForUploadTime(
       Release release,
       BuildToolWheel tool,
@@ -176,11 +174,12 @@ public record ExcludeNewerCheck(
         : entry.installer().excludeNewer(tool).cutoff(now);
   }
 
-  /// Returns the `exclude-newer` limit that `asaman verify` takes from the current settings.
-  /// asaman's setting overrides that of uv or pip. Ordinary builds get no limit.
+  /// Returns the `exclude-newer` setting that the locked build tools must satisfy. asaman's setting
+  /// overrides that of uv or pip.
   ///
-  /// A project without `[tool.asaman.sync]` may have been locked with `--exclude-newer` on the
-  /// command line. That option overrode the settings, so they impose no limit either.
+  /// Returns `NONE` in two cases:
+  /// - The command is not `asaman verify`.
+  /// - The user locked with `--exclude-newer`, and the project has no `[tool.asaman.sync]`.
   private DependencyCooldown configuredLimit(
       BuildPinSource.Locked pins, ProjectConfig config, DependencyCooldown installerLimit) {
     if (!pins.pinFile().strict()

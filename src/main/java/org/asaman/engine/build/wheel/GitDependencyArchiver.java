@@ -47,8 +47,10 @@ public record GitDependencyArchiver(
     TargetSystem system,
     BuildToolSelector toolSelector,
     BuildFrontend frontend) {
-  /// How many of the newest git tags may be ignored when checking a commit's locked version. Tools
-  /// like setuptools-scm derive the version from tags, so a tag added after locking can change it.
+  /// The maximum number of recent git tags to hide from a build.
+  ///
+  /// setuptools-scm derives a package's version from git tags, so a tag added after locking can
+  /// change the version. Hiding that tag restores the locked version.
   private static final int MAX_LATER_TAGS = 2;
 
   /// The cache entry for an archived commit. Do not rename these fields: they are the JSON keys in
@@ -57,10 +59,10 @@ public record GitDependencyArchiver(
   /// @param time the commit's timestamp
   private record ArchivedCommit(String version, Digest archive, Instant time) {}
 
-  /// Returns the source of a git dependency, archiving its commit unless the archive is cached.
+  /// Packs a git dependency's commit into a source archive, or reuses the cached archive.
   ///
-  /// @param cachePolicy controls whether the package's cached version number is reused. A new git
-  ///   tag can change the version of the same commit
+  /// @param cachePolicy whether to reuse the package version that was computed earlier for this
+  ///   commit. Versions are often derived from git tags, so a new tag can change the result
   SourcePackage fetch(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -116,11 +118,10 @@ public record GitDependencyArchiver(
         "commit 1", target.source().commit(), target.source().subdirectory(), version.toString());
   }
 
-  /// Throws if the lock file states the wrong version for a git dependency. The version matters
-  /// because it selects the package's settings and patches.
+  /// Throws if a git dependency's actual version differs from `lockedVersion`. A wrong version
+  /// could select the wrong settings and patches.
   ///
-  /// Git tags added after locking can change a commit's version. The earlier version is then still
-  /// accepted, provided that it selects the same settings.
+  /// A difference is allowed if newer git tags caused it and both versions have the same settings.
   private void requireLockedVersion(
       Version lockedVersion,
       SdistFetchRequest.FromRequirement request,
@@ -145,8 +146,8 @@ public record GitDependencyArchiver(
         .equals(config.forPackage(target.project(), lockedVersion).lockLines())) {
       for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
         int count = hiddenTags;
-        // The build backend may fail when git tags are left out of the checkout. Treat that as a
-        // version mismatch, not as an error.
+        // Git tags added since locking can change the version, so retry without the newest tags. If
+        // the build backend fails without them, treat that as a version mismatch.
         if (ValueOrProblem.capture(
                 request.subject(),
                 _ -> {},
@@ -165,10 +166,11 @@ public record GitDependencyArchiver(
             target.project().value()));
   }
 
-  /// Returns a git dependency's archive when building offline from the output of `asaman bundle`.
+  /// Returns a git dependency's archive during an offline build from a bundle (see `asaman
+  /// bundle`).
   ///
-  /// The archive is looked up in the cache by hash. This is allowed only for bundles, because a
-  /// tampered lock file could give the hash of any cached file.
+  /// Finds the archive in the cache by the hash in the build lock. Do not use this for other
+  /// builds: a tampered build lock could substitute any cached file for the git commit.
   private ArchivedCommit readFromBundle(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -186,7 +188,8 @@ public record GitDependencyArchiver(
   /// Returns the version of a git dependency at its pinned commit. Reads it from `pyproject.toml`,
   /// or builds a wheel if the version is dynamic.
   ///
-  /// @param hiddenTags how many of the newest git tags to leave out of the checkout
+  /// @param hiddenTags how many of the newest git tags to hide from the build backend. Tags added
+  ///   after the dependency was locked can change a dynamic version
   private Version determineVersion(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,

@@ -83,8 +83,9 @@ public final class LockedBuildTools {
   static ResolvedBuildRequirements forProject(
       SourcePackage source, BuildLock lock, PinnedBuildInputsFile pinFile, TargetSystem system) {
     LockedPackage entry = lock.projectEntry();
-    // The lock covers both the sdist build and the wheel build. Settings can add tools for the
-    // wheel, so the sdist build may need only some of the locked requirements.
+    // The build lock has one combined list of requirements for building the sdist and the wheel.
+    // When building the sdist from a folder, allow extra entries in that list: they may be for the
+    // wheel.
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.buildRequirements())
         || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
@@ -108,9 +109,9 @@ public final class LockedBuildTools {
         .toList();
   }
 
-  /// Returns the build requirements that a project's lock file may pin, even if the current build
-  /// does not use them. One lock covers both the sdist build and the wheel build, and those can
-  /// need different tools.
+  /// Returns the build requirements that are allowed in a project's build lock. The current build
+  /// may not need all of them, because the build lock covers both the sdist build and the wheel
+  /// build.
   static List<String> allowedProjectRequirements(SourcePackage source, InstallerConfig installer) {
     return Stream.of(
             source.buildSystem().requires().stream(),

@@ -30,10 +30,10 @@ import org.asaman.formats.requirements.Version;
 /// Prepares a package for building: fetches its source, applies the user's settings, and selects
 /// the compilers and libraries that it needs.
 ///
-/// @param sdistIndexCheck confirms that a dependency's pinned sdist is on the package index
-/// @param toolIndexCheck confirms that a build tool's pinned sdist is on the package index
-/// @param cachePolicy controls reuse of two cached results: resolved conda packages, and the
-///   version numbers of git dependencies
+/// @param sdistIndexCheck checks that the package index lists the sdists of the application's
+///   dependencies
+/// @param toolIndexCheck checks that the package index lists the sdists of build tools
+/// @param cachePolicy whether to reuse the cached versions of conda packages and git dependencies
 public record PackageSourcePreparer(
     SourceFetcher sourceFetcher,
     GitDependencyArchiver gitArchiver,
@@ -50,8 +50,9 @@ public record PackageSourcePreparer(
   /// Fetches a package's source and checks its `requires-python`. This is faster than [#prepare],
   /// which also resolves compilers and libraries from conda-forge.
   public SourcePackage fetchCompatible(PackageBuildPlan plan) throws InterruptedException {
-    // Skip the requires-python check when verifying, because the verifier may have a different
-    // Python than the original builder. Keep the check if the lock pins the interpreter.
+    // `asaman verify` may rebuild with a different Python than the original build used, so it skips
+    // the requires-python check. If the build lock pins Python, both builds use the same one, and
+    // the check still runs.
     boolean skipPythonCheck =
         plan.pins() instanceof BuildPinSource.Recorded
             || plan.lockedPins()
@@ -114,8 +115,8 @@ public record PackageSourcePreparer(
     };
   }
 
-  /// Selects the compilers and libraries for building a project folder. They come from the
-  /// project's lock file if it has one.
+  /// Selects the compilers and libraries for building a project folder. Uses the versions in the
+  /// project's build lock, if there is one.
   public SourcePackage withPins(LocalProjectBuildPlan plan, SourcePackage folder) {
     SourcePackage source = folder.with(plan.installerSettings());
     return plan.lock()

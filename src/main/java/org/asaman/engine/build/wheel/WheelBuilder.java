@@ -117,17 +117,17 @@ public record WheelBuilder(
   /// The result of post-processing a wheel.
   ///
   /// @param wheel the final wheel for the user
-  /// @param toolWheel the file to install if another build requires this package
-  /// @param canonicalForm the wheel's properties, such as whether it is pure. Current `--hermetic`
-  ///   builds read them after auditwheel has run, and other builds before
+  /// @param toolWheel the wheel to install if another build requires this package
+  /// @param canonicalForm describes the wheel before auditwheel ran. In a hermetic build with
+  ///   `build-rules = 2` or higher, it describes auditwheel's output instead
   public record ProcessedWheel(
       BuildBackendResponse.Built wheel,
       BuildBackendResponse.Built toolWheel,
       Optional<RepairedWheel> repaired,
       CachingWheelCanonicalizer.CanonicalForm canonicalForm) {}
 
-  /// Applies the final steps to a validated wheel, each only if needed: normalizes the file name,
-  /// runs auditwheel, and adds the tag for `build-tag = "auto"`.
+  /// Post-processes a validated wheel. Where needed, this normalizes the file name, runs
+  /// auditwheel, and adds a build tag to the file name.
   ///
   /// @param cachePolicy controls whether a cached auditwheel result is reused
   public ProcessedWheel postProcess(
@@ -162,8 +162,8 @@ public record WheelBuilder(
         repairedForm.map(CachingWheelCanonicalizer.CanonicalForm::wheel).orElse(unrepairedWheel);
     repairedForm.ifPresent(form -> requireTargetPlatform(source, form.wheel(), canonicalForm));
 
-    // Apply the setting build-tag = "auto" last. Turning it on then does not invalidate the cached
-    // results of the build or of auditwheel.
+    // Add the build tag last, so that enabling `build-tag = "auto"` does not invalidate the cached
+    // results of the earlier steps.
     return new ProcessedWheel(
         source.config().autoBuildTag() && !keepRawWheels
             ? canonicalizer.withAutoBuildTag(wheel)

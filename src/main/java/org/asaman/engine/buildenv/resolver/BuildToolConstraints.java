@@ -16,11 +16,9 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// The user's restrictions on which versions of build tools may be selected, such as build
-/// constraints.
+/// The user's build constraints and other settings that restrict the versions of build tools.
 ///
-/// @param builtWheels build tools that were built from source; they are used instead of the index's
-///   wheels
+/// @param builtWheels build tools that were built from source; they replace the wheels on the index
 /// @param asamanConfigRequirements build requirements that the user added in asaman's configuration
 public record BuildToolConstraints(
     InstallerBuildSettings settings,
@@ -80,9 +78,9 @@ public record BuildToolConstraints(
 
   /// Returns later `--exclude-newer` dates to try when resolution fails at `firstCutoff`.
   ///
-  /// The user's uv or pip settings may require a tool that did not exist yet, such as
-  /// `setuptools>=70` for an sdist from 2020. Each such tool adds a date shortly after its release,
-  /// when all its files have been uploaded. The last date is today.
+  /// The user's uv or pip settings may require a newer tool, such as `setuptools>=70` for an sdist
+  /// from 2020. The list has the release date of each such tool, plus two days to allow for late
+  /// uploads. It ends with today's date.
   List<ExcludeNewerCutoff> retryCutoffsForInstallerConfig(
       ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     List<Requirement> requirements =
@@ -95,9 +93,10 @@ public record BuildToolConstraints(
         : laterCutoffsFor(requirements, firstCutoff, index, now);
   }
 
-  /// Returns later `--exclude-newer` dates to try, in case asaman's configuration requires a tool
-  /// released after `firstCutoff`. Callers try these dates last, so that builds which already
-  /// resolve are not affected.
+  /// Returns later `--exclude-newer` dates to try if resolution fails. The user may have configured
+  /// a build tool that was released after the first date.
+  ///
+  /// These dates are a last resort, so that they never change a build that already works.
   List<ExcludeNewerCutoff> retryCutoffsForAsamanConfig(
       ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     return asamanConfigRequirements.isEmpty()

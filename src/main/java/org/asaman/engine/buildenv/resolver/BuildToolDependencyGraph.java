@@ -32,8 +32,8 @@ public final class BuildToolDependencyGraph {
 
   /// A requirement, with the extras that its marker was evaluated for.
   private record MarkerEvaluation(Requirement requirement, Set<String> extras) {
-    /// Returns true if the requirement's marker matches. A marker with an invalid comparison counts
-    /// as false.
+    /// Evaluates the requirement's environment marker with the given values. Returns false if the
+    /// marker contains an invalid comparison.
     boolean appliesTo(Map<String, String> markers) {
       return ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
           .orElse(false);
@@ -64,8 +64,9 @@ public final class BuildToolDependencyGraph {
     return ExceptionTranslator.tryParse(() -> Requirement.parse(text));
   }
 
-  /// Follows the requirements and their transitive dependencies. Each matching tool is added to
-  /// [#reachableTools]. A requirement without a match is added to [#unsatisfiedRequirements].
+  /// Looks up these requirements and their transitive dependencies among the pinned build tools.
+  /// Adds the tools found to [#reachableTools], and the requirements not found to
+  /// [#unsatisfiedRequirements].
   public void addRequired(List<Requirement> requirements) {
     Deque<Requirement> queue = new ArrayDeque<>(filterByMarkers(requirements, Set.of()));
     while (!queue.isEmpty()) {
@@ -82,9 +83,10 @@ public final class BuildToolDependencyGraph {
     }
   }
 
-  /// Marks the tools that match these requirements as reachable, along with their dependencies. A
-  /// requirement in the list that matches no tool is ignored. Returns true if any tool was newly
-  /// marked.
+  /// Marks the pinned tools that satisfy `requirements` as needed, along with their dependencies.
+  /// Skips any of the given requirements that no tool satisfies.
+  ///
+  /// @return true if the set of needed tools grew
   public boolean addOptional(List<Requirement> requirements) {
     int previousSize = reachable.size();
     addRequired(

@@ -48,8 +48,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     this.lockedFileLookup = lockedFileLookup;
   }
 
-  /// Returns a downloader that takes download URLs and hashes from a lock file, through `lookup`.
-  /// It queries the index only for requirements that `lookup` does not know.
+  /// Returns a downloader that uses the URLs and hashes in asaman's lock file. It queries the index
+  /// only for requirements that are not locked.
   public BuildToolDownloader withLockedFiles(
       Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lookup) {
     return new BuildToolDownloader(store, index, interpreter, wheelSelector, lookup);
@@ -122,8 +122,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                 "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE"));
   }
 
-  /// Lists the project's files on the index, leaving out those whose hash contradicts `pin`. Throws
-  /// if no file is left.
+  /// Lists the tool's files on the index that may have one of the pinned hashes. Throws if there
+  /// are none.
   private List<DistributionFile> listMatchingFiles(
       String packageLabel, PinnedBuildRequirement pin) {
     Optional<IndexProjectPage> project = index.findProject(pin.name());
@@ -146,8 +146,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
 
   /// Downloads a file and verifies its hashes.
   ///
-  /// If `fromLock` is true, the content must match every hash in the lock file, whichever server
-  /// supplies it. Otherwise it must match every hash that the index lists, and one hash of `pin`.
+  /// @param fromLock true if the file's URL and hashes come from the build lock, and false if they
+  ///   come from the index. A file from the index must also match one of the hashes in `pin`
   private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
     return fromLock
         ? index.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))
@@ -165,9 +165,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                 .map(digest -> downloadedWheel(pin, fields[0], digest)));
   }
 
-  /// Returns the key under which the cache records the wheel selected for `pin`. The key covers
-  /// everything that affects the choice: the interpreter, the libc, and the file names and hashes
-  /// in the lock file.
+  /// Returns the cache key for remembering which wheel was selected for a build tool. The key must
+  /// include everything that affects the selection.
   private Digest cacheKey(PinnedBuildRequirement pin, List<DistributionFile> lockedFiles) {
     List<String> keyParts =
         new ArrayList<>(

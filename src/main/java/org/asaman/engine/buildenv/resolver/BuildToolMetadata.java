@@ -44,8 +44,8 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
     PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
     WheelName name = WheelName.parse(indexEntry.filename());
     List<String> requirements = headers.values("Requires-Dist");
-    // Unlike our parser, uv continues after a malformed line, so check that no `Requires-Dist`
-    // header was missed.
+    // Our parser stops at a malformed line, but uv reads on. Count the `Requires-Dist` headers in
+    // the raw text to detect any that our parser missed.
     long requiresDistCount =
         REQUIRES_DIST_PATTERN
             .matcher(new String(content, StandardCharsets.ISO_8859_1))

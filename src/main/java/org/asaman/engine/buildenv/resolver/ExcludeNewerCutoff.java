@@ -28,13 +28,13 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     /// The sdist is older than the Python version in use, such as 3.12. The cutoff was therefore
     /// moved forward to that version's release date.
     INTERPRETER_RELEASE,
-    /// Resolution failed at the upload time of the package's own sdist. The cutoff was therefore
-    /// moved forward to the upload time of the newest sdist in the requirements file.
+    /// The cutoff is the upload time of the newest sdist in the requirements file. This is the
+    /// fallback if the build requirements cannot be resolved with an earlier cutoff.
     NEWEST_IN_FILE,
     /// The cutoff is the time of the commit that is being built.
     COMMIT,
-    /// The user's settings moved the cutoff. A minimum release age (`exclude-newer = "7 days"`)
-    /// moves it back. A build constraint that needs a newer tool moves it forward.
+    /// The user's pip or uv settings changed the cutoff. For example, `exclude-newer = "7 days"`
+    /// can make it earlier. A build constraint that requires a newer tool can make it later.
     INSTALLER,
     /// The cutoff is the start of today (UTC), because no index has an upload time for the sdist.
     TODAY;
@@ -77,10 +77,11 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
         .orElseGet(() -> parse(text));
   }
 
-  /// Returns the cutoff dates to try, in order, when the user has not specified one.
+  /// Returns the default `--exclude-newer` dates for resolving a package's build requirements, in
+  /// the order to try them.
   ///
   /// @param uploadTime the upload time of the package's sdist
-  /// @param newestUploadTime the newest upload time among all sdists in the requirements file
+  /// @param newestUploadTime the upload time of the newest sdist in the requirements file
   public static List<ExcludeNewerCutoff> candidates(
       Optional<Instant> uploadTime,
       Optional<Instant> newestUploadTime,
@@ -101,9 +102,9 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
         .orElse(List.of(first));
   }
 
-  /// Returns the `--exclude-newer` date for building a git commit, which is normally the commit
-  /// time. If the Python version was released later, uses that date instead, because older tools
-  /// may not run on it.
+  /// Returns the `--exclude-newer` date for building a git commit: the commit time or the Python
+  /// version's release date, whichever is later. Build tools that are older than a Python version
+  /// may not run on that version.
   public static ExcludeNewerCutoff ofCommit(Instant commitTime, PythonInterpreter interpreter) {
     ExcludeNewerCutoff first =
         candidates(Optional.of(commitTime), Optional.empty(), interpreter, commitTime).getFirst();
@@ -119,8 +120,8 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
   /// Returns this cutoff, moved earlier if the cooldown (minimum release age) requires it. A
   /// user-specified cutoff is never moved.
   public ExcludeNewerCutoff applyCooldown(DependencyCooldown cooldown, Instant now) {
-    // For a git commit, measure the minimum release age from the commit time instead of from today.
-    // Rebuilding the commit next week then selects the same tools.
+    // When building a git commit, count the cooldown back from the commit time. Counting from today
+    // would let a later rebuild select newer build tools.
     Instant cutoff = cooldown.cutoff(reason == Reason.COMMIT ? instant : today(now).instant);
     if (reason == Reason.ASKED || !cutoff.isBefore(instant)) {
       return this;

@@ -4,8 +4,8 @@ import java.util.List;
 
 /// The cutoff dates (`--exclude-newer`) to try, in order, when resolving build requirements.
 public interface ExcludeNewerDateCandidates {
-  /// Returns all `--exclude-newer` dates to try, at least one. This may block, because the fallback
-  /// date depends on the upload times of other packages.
+  /// Returns all `--exclude-newer` dates to try, at least one. The last date can be another
+  /// package's upload time, so this call may block until that time has been fetched.
   List<ExcludeNewerCutoff> all();
 
   /// Returns the `--exclude-newer` date to try first. Most packages resolve at this date.

@@ -29,15 +29,14 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifier;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// Resolves simple build requirements without starting uv, with the same result as uv.
+/// Resolves simple build requirements without the cost of starting uv.
 ///
-/// It picks the newest matching release of each project, and never backtracks. It gives up if a
-/// dependency conflicts with a picked release, or if two requirements pick different releases of a
-/// transitive dependency. In all other cases, uv picks the same releases whatever order it works
-/// in.
+/// This resolver picks the newest matching release of each project, and never backtracks. If two
+/// requirements disagree about which release to pick, it gives up and the caller runs uv. Whenever
+/// it succeeds, its result is the same as uv's.
 final class GreedyRequirementResolver {
-  /// The maximum number of projects to resolve without uv. This keeps an index from causing endless
-  /// downloads through a chain of dependencies.
+  /// This resolver gives up after this many projects. Otherwise a malicious index could keep it
+  /// downloading an endless chain of dependencies.
   private static final int MAX_TOOLS = 64;
 
   private final PackageIndexClient index;

@@ -33,8 +33,8 @@ public record ReleaseDateFinder(CacheStore store, PackageIndexClient index) {
   /// placeholder dates in 1970, 1980 and 2006.
   private static final long MIN_PLAUSIBLE_TIMESTAMP = 1167609600L;
 
-  /// The fixed timestamps that tools write into archives for reproducibility, in epoch seconds.
-  /// They come from asaman (2011), Flit and Poetry (2016), and Hatchling (2020).
+  /// The fake timestamps that tools write into archives for reproducibility, in epoch seconds.
+  /// asaman uses a date in 2011, Flit and Poetry one in 2016, and Hatchling one in 2020.
   private static final Set<Long> PLACEHOLDER_TIMESTAMPS =
       Set.of(1309379016L, 1309379017L, 1451606400L, 1580601600L);
 

@@ -18,9 +18,9 @@ import org.asaman.formats.requirements.Requirement;
 ///
 /// @param requirements the direct requirements whose markers match the interpreter
 /// @param pins all packages to install, sorted by name
-/// @param cutoff the cutoff date that was used, or empty if there was nothing to resolve
-/// @param undatedProjects projects without upload times on their index, whose release dates are
-///   estimates
+/// @param cutoff the `--exclude-newer` date, or empty if there was nothing to resolve
+/// @param undatedProjects the projects whose release dates had to be estimated, because the index
+///   lists no upload times
 public record ResolvedBuildRequirements(
     List<Requirement> requirements,
     List<PinnedBuildRequirement> pins,
@@ -64,7 +64,8 @@ public record ResolvedBuildRequirements(
             .anyMatch(pin -> requirement.specifier().contains(pin.version()));
   }
 
-  /// Returns warnings about build tools that may be newer than the cutoff date.
+  /// Returns warnings about build tools that could not be checked against the `--exclude-newer`
+  /// date.
   public List<String> cutoffWarnings(PackageIndexClient index) {
     return Stream.concat(missingUploadTimeWarning().stream(), findLinksWarning(index).stream())
         .toList();

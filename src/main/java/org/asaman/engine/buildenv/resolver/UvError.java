@@ -13,11 +13,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// The stderr and exit code of a failed uv command. [#toException] turns them into a message
-/// without color codes, credentials or advice about uv's own options.
+/// The stderr and exit code of a failed uv command.
 ///
-/// uv may reword its messages. The decision to resolve again therefore relies only on the exit code
-/// and the wheel names in stderr.
+/// To decide whether to retry, asaman looks only at the exit code and the wheel names in stderr.
+/// The wording of uv's messages may change between versions.
 public record UvError(String stderr, int exitCode) {
   /// uv's exit code for unsatisfiable requirements. Other nonzero codes mean that uv could not
   /// finish.

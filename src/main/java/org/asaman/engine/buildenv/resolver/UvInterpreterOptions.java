@@ -36,9 +36,8 @@ final class UvInterpreterOptions {
         pythonPlatform(interpreter));
   }
 
-  /// Returns true if uv will use the same wheel tags and common marker values as the interpreter.
-  /// This is false if `--python-platform` can only approximate the interpreter, for example glibc
-  /// 2.30 as `manylinux_2_28`.
+  /// Returns true if uv's command-line options can describe this interpreter's platform exactly.
+  /// For example, `--python-platform` has no value for glibc 2.30; the closest is `manylinux_2_28`.
   static boolean describesExactly(PythonInterpreter interpreter) {
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
     return interpreter.context().isHost()

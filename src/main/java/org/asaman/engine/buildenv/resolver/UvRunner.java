@@ -73,14 +73,14 @@ public record UvRunner(
     return new UvRunner(binary, version, store, indexes, environment);
   }
 
-  /// Runs `uv pip compile` on `requirements`, the lines of a requirements file.
+  /// Runs `uv pip compile` on the given requirements.
   ///
-  /// URLs may contain credentials, and other users can see command lines. URLs are therefore passed
-  /// through environment variables and stdin.
+  /// URLs may contain credentials, so they are passed through environment variables and stdin.
+  /// Other users could read them on the command line.
   ///
-  /// uv cannot tie a transitive dependency to a specific index, and handles HTTP 401 and 403
-  /// differently from asaman. When that matters, uv is pointed at a local proxy server that
-  /// downloads through `index`.
+  /// With per-package indexes, stored uv credentials or an authentication error, uv downloads
+  /// through asaman's local proxy. On its own, uv cannot assign an index to a transitive
+  /// dependency, and handles HTTP 401 and 403 differently from asaman.
   ChildProcess.ProcessResult compile(
       PackageIndexClient index,
       PythonSharedLibraryPath libraryPath,

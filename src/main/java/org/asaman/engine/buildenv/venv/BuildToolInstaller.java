@@ -86,9 +86,9 @@ final class BuildToolInstaller {
     return folders.stream().anyMatch(pathsByLowerCase::containsKey);
   }
 
-  /// Recreates installer-generated files, such as console scripts and `RECORD`, after they were
-  /// evicted from the cache. Either asaman or uv may have generated them, so both installers run
-  /// again.
+  /// Restores generated files, such as console scripts and `RECORD`, that were evicted from the
+  /// cache. They may have come from asaman's own installer or from uv, so this installs the wheels
+  /// with both.
   void restoreGeneratedFiles(String packageLabel, List<BuildToolWheel> wheels) {
     BuildEnvironment _ =
         new BuildToolInstaller(uv, interpreter).computeEnvironment(packageLabel, wheels);

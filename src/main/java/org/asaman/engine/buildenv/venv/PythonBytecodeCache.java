@@ -59,8 +59,9 @@ final class PythonBytecodeCache {
   /// Remembers the locations of the `.pyc` files in `folder`, so that later virtual environments
   /// can hard-link them instead of compiling.
   void registerForReuse(BuildEnvironment environment, Path folder) {
-    // Reuse nothing if a wheel ships a folder such as `__PYCACHE__`. On a case-insensitive file
-    // system, its files could pass for bytecode that asaman compiled.
+    // A wheel could ship forged bytecode in a folder named `__PYCACHE__`. On a case-insensitive
+    // file system, that is the `__pycache__` folder that asaman compiles into. Reuse no bytecode
+    // from such an environment.
     if (environment.entries().stream()
         .anyMatch(entry -> entry.path().toLowerCase(Locale.ROOT).contains("/__pycache__"))) {
       return;

@@ -83,8 +83,8 @@ final class VenvFileReader implements AutoCloseable {
     }
   }
 
-  /// Searches the wheels for `file`, and passes its content to `consumer`. If `consumer` returns
-  /// false, the search continues with the next wheel. Returns true once `consumer` does.
+  /// Passes each wheel's copy of `file` to `consumer`, until the consumer accepts one by returning
+  /// true. Returns false if no copy was accepted.
   private boolean readFromWheels(
       BuildEnvironment.Entry.File file, IOPredicate<InputStream> consumer) throws IOException {
     boolean isGenerated =
@@ -94,8 +94,8 @@ final class VenvFileReader implements AutoCloseable {
       return false;
     }
     String name = file.path().substring(sitePackages.length() + 1);
-    // Opening a wheel is slow, so start with those that are already open or are named like the
-    // file's package.
+    // Opening a wheel is slow. First search the wheels that are already open, and those with a
+    // likely name, such as the wheel `foo` for `foo/bar.py`.
     List<BuildToolWheel> searchOrder = new ArrayList<>(wheels);
     searchOrder.sort(
         Comparator.comparing(wheel ->

@@ -24,8 +24,8 @@ import org.asaman.formats.digest.Digest;
 /// Writes virtual environments to the cache's `trees/` folder. A large package, such as setuptools,
 /// is extracted and compiled only once. It is then mounted into every environment that needs it.
 final class VenvWriter {
-  /// A package needs at least this many files to be mounted into a virtual environment. Smaller
-  /// packages are copied, which is faster than mounting them for every build.
+  /// A package with fewer files than this is copied into the virtual environment instead of being
+  /// mounted. Copying a few files is faster than mounting them for every build.
   private static final int MIN_FILES_PER_MOUNT = 12;
 
   /// Limits the number of mounts, because the sandbox's command line has a maximum length.
@@ -38,11 +38,11 @@ final class VenvWriter {
       new ComputeOnceMap<>();
   private final ComputeOnceMap<String, Path> folders = new ComputeOnceMap<>();
 
-  /// For each file written in this run, the folder that it was written to. Versions of a tool share
-  /// most files, so later environments hard-link them from there.
+  /// Maps each file written in this run to the folder that holds it. A later virtual environment
+  /// that needs the same file hard-links it from that folder.
   ///
-  /// Files are shared only if their relative paths match too. Two files in the same environment are
-  /// therefore never hard links to each other.
+  /// The key includes the file's relative path, so two identical files within one environment are
+  /// never linked to each other.
   private final Map<BuildEnvironment.Entry, Path> folderByEntry = new ConcurrentHashMap<>();
 
   VenvWriter(CacheStore store, PythonInterpreter interpreter) {
@@ -89,13 +89,13 @@ final class VenvWriter {
         : "";
   }
 
-  /// Returns a cached folder with the files of `subset` and their bytecode, and writes it if it is
-  /// missing. Each container image gets its own folder, so that builds never run bytecode compiled
-  /// in another image.
+  /// Finds or creates a cache folder that holds part of a virtual environment, including `.pyc`
+  /// files. Each container image gets its own folder, so that builds never run bytecode compiled in
+  /// another image.
   private Path findOrWriteFolder(
       BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
-    // Older asaman versions cached these folders without a checksum. The "checked tools 1" prefix
-    // changes the cache key, so that those folders are not reused.
+    // "checked tools 1" is the version of the cache format. It prevents the reuse of folders that
+    // older asaman versions cached without a checksum.
     String key =
         Digest.ofUtf8(
                 String.join(
@@ -118,7 +118,8 @@ final class VenvWriter {
     return new ExtractedDirectoryCache(store, "trees", new FileDigestCache(store, key));
   }
 
-  /// Writes the entries to a temporary folder, and then atomically moves it into the cache.
+  /// Writes part of a virtual environment to a temporary folder, and then atomically moves that
+  /// folder into the cache.
   private Path writeFolder(
       String key, BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
     AppendOnlyDirectory staging = new AppendOnlyDirectory(store.createTempFolder("tree"));

@@ -25,8 +25,9 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// Predicts the files that uv would install from a simple wheel, without extracting the wheel. The
-/// files that uv would generate (console scripts and `RECORD`) are created in the cache.
+/// Predicts which files uv would install from a wheel, without extracting the wheel. Also generates
+/// the console scripts and `RECORD` as uv would, and stores them in the cache. Wheels with unusual
+/// features are left to uv.
 record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
   /// Matches an entry point of the form `name = module:function`. Names such as `pip3` or `python`
   /// do not match, because uv has special rules for them.
@@ -94,7 +95,8 @@ record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
         inScriptsSection = line.matches("\\[\\s*(console|gui)_scripts\\s*].*");
       } else if (inScriptsSection && !line.isEmpty()) {
         Matcher entryPoint = ENTRY_POINT_PATTERN.matcher(line);
-        // On Windows, entry points are `.exe` launchers that only uv can generate.
+        // Give up on Windows. Console scripts are `.exe` files there, which this class cannot
+        // generate.
         if (OperatingSystem.isWindows()
             || !entryPoint.matches()
             || scripts.containsKey("bin/" + entryPoint.group(1))) {

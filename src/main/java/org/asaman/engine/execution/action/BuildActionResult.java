@@ -19,7 +19,7 @@ import org.asaman.formats.digest.Digest;
 public record BuildActionResult(
     List<OutputFile> outputs, int exitCode, Digest log, String worker, long seconds) {
 
-  /// The value of `worker` if another machine ran the action, so that the sandbox is unknown.
+  /// Used in place of a sandbox name if the action ran on another machine.
   public static final String REMOTE_WORKER = "remote";
 
   public record OutputFile(String path, Digest digest, boolean executable) {}

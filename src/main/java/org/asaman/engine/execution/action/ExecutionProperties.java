@@ -27,11 +27,12 @@ public record ExecutionProperties(SortedMap<String, String> overrides) {
 
   public static final String PROCESSORS = "processors";
 
-  /// Makes `uname` report Linux 2.6.
+  /// The property that makes `uname` report a fake kernel version. It is used to check that the
+  /// kernel version does not affect the wheel.
   public static final String KERNEL = "kernel";
 
-  /// The property that launches the sandbox with an unusual umask, working directory and
-  /// environment. It is used to check that these do not affect the wheel.
+  /// Simulates a caller with an unusual umask, working directory and environment. This tests that
+  /// none of them leaks into the sandbox and changes the wheel.
   public static final String CALLER = "caller";
 
   /// A property that only changes the cache key, so that an identical build runs again.

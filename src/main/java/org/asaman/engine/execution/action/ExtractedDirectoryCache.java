@@ -27,8 +27,10 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// @param section the subdirectory of the cache, such as `roots`
 public record ExtractedDirectoryCache(
     CacheStore store, String section, FileDigestCache digestCache) {
-  /// Returns the cached directory `name`, or empty if it is missing or corrupt. The directory is
-  /// intact if its hash was recorded by [#put], or equals `name`.
+  /// Returns the cached directory with this name, or empty if it is missing or corrupt.
+  ///
+  /// To detect corruption, its content is hashed. The hash must match either the one that [#put]
+  /// saved or the directory's name, since some directories are named after their hash.
   public Optional<Path> find(String name) {
     Optional<Path> folder =
         find(
@@ -147,8 +149,9 @@ public record ExtractedDirectoryCache(
       return nodes;
     }
 
-    /// Makes an unusual file mode change the tree's hash. The tree has no field for modes, so this
-    /// adds a fake entry `NAME/mode`. The slash prevents a clash with any file name.
+    /// Includes a file's permissions in the hash of its directory. Merkle tree nodes have no field
+    /// for the full Unix mode, so it is stored in a fake entry named `NAME/mode`. No real file name
+    /// contains a slash.
     private static void addModeMarker(
         Map<String, MerkleTreeDirectory.Node> nodes, String name, UnixFileStat status) {
       nodes.put(

@@ -41,7 +41,7 @@ public final class MerkleTreeBuilder {
     put(path, new Node.Folder(directory));
   }
 
-  /// Stores the listing of every directory in the cache, and returns the root directory's digest.
+  /// Writes this tree's directory listings to the cache, and returns the root directory's digest.
   public Digest store(CacheStore store) {
     return serializeTree(store::put);
   }

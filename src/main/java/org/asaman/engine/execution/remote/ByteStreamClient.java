@@ -115,8 +115,8 @@ record ByteStreamClient(
     }
   }
 
-  /// Appends the rest of a blob to a partly downloaded file. Reads at most one extra byte, so that
-  /// an oversized response fails the digest check.
+  /// Appends the rest of a blob to a partly downloaded file. If the server sends too much data,
+  /// reading stops one byte past the expected size. That byte makes the later digest check fail.
   private void resumeDownload(Digest digest, boolean compressed, long offset, Path file)
       throws IOException {
     String resourceName =

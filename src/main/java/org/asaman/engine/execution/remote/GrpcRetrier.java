@@ -56,7 +56,7 @@ final class GrpcRetrier {
 
   /// Runs a call, and retries it after transient errors as often as the policy allows.
   ///
-  /// @param callDescription names the request in error messages, such as "its capabilities"
+  /// @param callDescription completes error messages such as "the server failed when asked for ..."
   <T> T execute(String callDescription, ValueOrProblem.Step<T> call) throws InterruptedException {
     for (int failures = 1; ; failures++) {
       try {

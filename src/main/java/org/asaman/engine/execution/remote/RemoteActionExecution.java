@@ -55,9 +55,10 @@ final class RemoteActionExecution {
 
   /// Prepares the remote execution of one action.
   ///
-  /// @param executionTimeout the time limit once the server reports the `EXECUTING` stage
-  /// @param timeoutIncludingQueue the time limit until then. It must also cover execution, because
-  ///   some servers never report that stage.
+  /// @param executionTimeout the time limit for running the action. It starts when the server
+  ///   reports the `EXECUTING` stage
+  /// @param timeoutIncludingQueue the time limit for queueing and running together. It applies
+  ///   until the server reports `EXECUTING`, which some servers never do
   RemoteActionExecution(
       GrpcConnection connection,
       Digest actionDigest,

@@ -9,8 +9,8 @@ import org.asaman.engine.host.cache.CacheStore;
 /// The state shared by all calls to one remote build server: the connection, capabilities, uploader
 /// and downloader.
 final class RemoteServerSession {
-  /// The property in `--remote-property container-image=IMAGE`. Users set it for servers that
-  /// cannot run builds in an uploaded root file system.
+  /// The `--remote-property` key that selects a container image for remote builds. Users need it if
+  /// their server cannot use the root file system that asaman uploads.
   private static final String CONTAINER_IMAGE_PROPERTY = "container-image";
 
   final GrpcConnection connection;
@@ -48,8 +48,8 @@ final class RemoteServerSession {
     return properties;
   }
 
-  /// Returns true if the action's root file system must be uploaded. Returns false if there is
-  /// none, or if the user chose a `container-image` for the workers instead.
+  /// Returns true if the action has a root file system that must be uploaded. No upload is needed
+  /// if the user set a `container-image` for the remote workers.
   boolean needsRootfsUpload(BuildAction action) {
     return platformProperties(action).containsKey(ExecutionProperties.ROOTFS_DIGEST);
   }

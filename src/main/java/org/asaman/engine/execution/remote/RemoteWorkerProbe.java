@@ -35,8 +35,8 @@ record RemoteWorkerProbe(
   private static final String OUTPUT_FOLDER = "out";
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  /// Roughly how many files of the root file system to check on a worker. A sample is enough: a
-  /// worker that mounts something over the root file system changes whole folders.
+  /// Roughly how many files to hash when checking that a worker uses the requested root file
+  /// system. A sample is enough, because an unwanted mount would replace a whole folder.
   private static final int ROOTFS_SAMPLE_SIZE = 500;
 
   private static final long MAX_REPORT_BYTES = 1 << 20;

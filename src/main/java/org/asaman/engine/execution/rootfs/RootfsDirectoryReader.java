@@ -90,8 +90,8 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
 
   /// Returns a file name or symlink target as a string, and throws if it is not UTF-8.
   ///
-  /// Two invalid names can decode to the same string. A symlink could then take the place of a
-  /// folder, and redirect the files written there.
+  /// With invalid UTF-8, the names of a folder and a symlink could decode to the same string. Files
+  /// meant for the folder would then be written through the symlink.
   private static String requireUtf8(Path file, Path name) {
     String text = name.toString();
     if (!decodesLosslessly(name, text)) {

@@ -9,8 +9,8 @@ import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 
 /// A sandbox that uses bubblewrap (`bwrap`).
 ///
-/// No build process outlives the sandbox: with `--as-pid-1`, bubblewrap exits only after the kernel
-/// has killed all of them.
+/// With `--as-pid-1`, bubblewrap exits only after the kernel has killed every process in the
+/// sandbox. So a build cannot leave processes running.
 record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcfsMountMode procMount)
     implements Sandbox {
 

@@ -105,8 +105,8 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
         requestedPath, Path.of(randomParent).resolve(Path.of(requestedPath).getFileName()));
   }
 
-  /// Returns true if the build asked for a directory in `/tmp/pip-wheel-build`, but got a random
-  /// one.
+  /// Returns true if the build had to use a random directory instead of its usual fixed path under
+  /// `/tmp/pip-wheel-build`.
   boolean isFallback() {
     return requestedPath.startsWith(FIXED_PATH_PREFIX) && !folder.startsWith(FIXED_PATH_PREFIX);
   }
@@ -144,9 +144,9 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
 
   /// Locks the file `<folder>.lock`, waiting if another process holds the lock.
   ///
-  /// That process deletes the lock file and its empty parent directory when it finishes, so that
-  /// other users can build too. A lock on a deleted file protects nothing, so this method then
-  /// starts over.
+  /// Retries if the file was deleted during the wait, because a lock on a deleted file protects
+  /// nothing. Each process deletes its lock file when done, so that other users can build at the
+  /// same path.
   private static FileChannel acquireFileLock(Path folder) throws IOException, InterruptedException {
     Path file = lockFile(folder);
     while (true) {
@@ -200,8 +200,9 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     return parent(folder).resolve(folder.getFileName() + ".lock");
   }
 
-  /// Prepares a command to run in this directory. The directory may differ from `requestedPath`, so
-  /// that path is rewritten in the arguments, the environment and `.cargo/config.toml`.
+  /// Prepares a command to run in this directory. The build may have asked for a different
+  /// directory. Replaces that requested path with the actual one in the arguments, the environment
+  /// and `.cargo/config.toml`.
   SandboxSpec prepareSpec(
       List<String> arguments, Map<String, String> environment, ExecutionProperties properties)
       throws IOException {
@@ -284,8 +285,9 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
   public void close() throws IOException {
     try (lock) {
       RecursiveDeleter.delete(folder);
-      // Skip this cleanup on Windows. No other user needs the parent directory there, and deleting
-      // it fails while another build is running.
+      // Delete the parent directory too, so that other users can build at the same path. On
+      // Windows, each user has a separate parent directory, and deleting it fails while another
+      // build runs.
       if (!OperatingSystem.isWindows()) {
         Files.deleteIfExists(lockFile(folder));
         Files.deleteIfExists(parent(folder));

@@ -14,12 +14,10 @@ import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
-/// The Landlock sandbox for `--hermetic` builds, which see a root file system of conda packages
-/// instead of the host's.
+/// A Landlock sandbox that gives a `--hermetic` build its own root file system.
 ///
-/// Landlock cannot mount anything. The files are therefore copied into one directory, and
-/// `emulated_root.py` makes that directory appear as `/`. Only `/usr` is symlinked instead of
-/// copied.
+/// Landlock cannot mount anything. Instead, the build's files are copied or symlinked into one
+/// directory, and the script `emulated_root.py` makes that directory appear as `/`.
 record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
   private static final String USR_DIRECTORY = "/usr";
 

@@ -8,8 +8,8 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Rejects a file system that is mounted `noexec`. Build tools cannot load native code from it.
-/// Many builds would silently skip such a tool, and produce a different wheel.
+/// Rejects a file system that is mounted `noexec`, because build tools with native code cannot run
+/// there. Many builds would silently continue without those tools and produce a different wheel.
 final class NoexecMountCheck {
   private NoexecMountCheck() {}
 

@@ -46,8 +46,8 @@ public record RootfsExecutionContext(
   /// Host files that are shared with a sandboxed program appear below this directory.
   private static final String SHARED_PATH_PREFIX = "/tmp/shown/";
 
-  /// A sandboxed program never writes to a host directory directly. Such directories are mounted
-  /// read-only below this path, and the program modifies copies.
+  /// Host directories that a sandboxed program needs to edit are mounted read-only below this path.
+  /// The program edits copies of them, so it never writes to the host.
   private static final String ORIGINALS_PREFIX = "/tmp/given/";
 
   /// The name of the file that captures a program's standard output inside the sandbox.
@@ -109,8 +109,8 @@ public record RootfsExecutionContext(
     }
   }
 
-  /// Creates a context for `--hermetic` builds, where `rootfs` consists of pinned conda packages.
-  /// Unlike [#create], this does not require bubblewrap.
+  /// Creates a context for `--hermetic` builds, whose root file system consists of pinned conda
+  /// packages. These builds also work without bubblewrap.
   public static RootfsExecutionContext createHermetic(
       CacheStore store, RootfsDirectory rootfs, SandboxKind kind, Map<String, String> environment) {
     requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
@@ -120,8 +120,10 @@ public record RootfsExecutionContext(
         store, rootfs, selector.selectSandbox(kind, Sandbox::forHermeticRootfs));
   }
 
-  /// Returns a copy that runs programs in `newRootfs`. The sandbox is not selected again, so do not
-  /// use this to switch between a `--root` image and a `--hermetic` root file system.
+  /// Returns a copy that runs programs in `newRootfs`, with the same kind of sandbox.
+  ///
+  /// Do not use this to switch between a container image (`--root`) and a conda rootfs
+  /// (`--hermetic`). They need differently configured sandboxes.
   public RootfsExecutionContext withRootfs(RootfsDirectory newRootfs) {
     return newRootfs.equals(rootfs)
         ? this
@@ -224,7 +226,8 @@ public record RootfsExecutionContext(
           sandboxedProcess.run(archive -> extractOutput(archive, outputDirectory), exceedsLimits);
       for (Path path : writablePaths) {
         Path modifiedCopy = outputDirectory.resolve(mountName(path));
-        // Keep the host's directory if the program deleted its copy or replaced it with a symlink.
+        // The sandboxed program worked on a copy of the directory. Replace the original with that
+        // copy, unless the program deleted the copy or turned it into a symlink.
         if (Files.isDirectory(modifiedCopy, LinkOption.NOFOLLOW_LINKS)) {
           store.deleteTempFolder(path);
           Files.move(modifiedCopy, path);

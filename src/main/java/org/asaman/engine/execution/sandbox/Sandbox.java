@@ -33,8 +33,8 @@ interface Sandbox {
     return this;
   }
 
-  /// Returns true if the isolation relies on programs inside the sandbox, such as `mount`. Such a
-  /// sandbox is safe with the host's programs, but not with an untrusted container image.
+  /// Returns true if this sandbox is safe only with a trusted root file system, such as the host's.
+  /// For example, a sandbox that runs `mount` from an untrusted container image would be unsafe.
   default boolean trustsSystem() {
     return !hasMounts();
   }

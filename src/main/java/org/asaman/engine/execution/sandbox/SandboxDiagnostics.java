@@ -65,8 +65,8 @@ record SandboxDiagnostics(Path fileSystemRoot, Map<String, String> environment) 
 
   private boolean isBlockedBy(Sysctl sysctl) {
     Path file = fileSystemRoot.resolve("proc/sys").resolve(sysctl.name().replace('.', '/'));
-    // Use a buffered reader, because the kernel returns a numeric sysctl's value only on the first
-    // read() call.
+    // Use a buffer to get the whole value in one read() call. For a numeric sysctl, the kernel
+    // returns nothing on a second call.
     try (BufferedReader reader = Files.newBufferedReader(file)) {
       return sysctl.blockingValue().equals(reader.readLine());
     } catch (IOException _) {

@@ -44,14 +44,15 @@ record SandboxLauncher(
 
   private static final long CAP_KILL = 1 << 5;
 
-  /// A shell snippet that lets an unprivileged build open `/dev/stdin`, `/dev/stdout` and
-  /// `/dev/stderr`. These pipes belong to root, so it makes them accessible to everyone. This is
-  /// safe because other users cannot reach them by any path.
+  /// A shell snippet that makes the stdin, stdout and stderr pipes readable and writable by all
+  /// users. Root owns the pipes, so an unprivileged build could otherwise not open `/dev/stdout`.
+  /// This is safe, because unrelated users have no path through which to open the pipes.
   private static final String SHARE_PIPES_SCRIPT =
       "for pipe in /proc/self/fd/[012]; do [ ! -p $pipe ] || chmod a+rw $pipe || :; done\n";
 
-  /// Files that only root can reach are bind-mounted here for the unprivileged build user. `/tmp`
-  /// is used because it always exists and every user can enter it.
+  /// Builds run as an unprivileged user, who cannot enter folders such as `/root`. Files from such
+  /// folders are therefore bind-mounted under `/tmp`, which always exists and is open to every
+  /// user.
   private static final Path STAGING_DIRECTORY = Path.of("/tmp");
 
   /// Returns true if this process is root and can switch to another user. Returns false for root in
@@ -206,8 +207,8 @@ record SandboxLauncher(
         .contains(PosixFilePermission.OTHERS_EXECUTE);
   }
 
-  /// Returns a shell script that creates the bind mounts in `stagedPaths`. They are written to the
-  /// file `fstab`, because one `mount --all` is faster than one process per mount.
+  /// Writes an fstab file with a bind mount for each of the given paths, and returns a shell script
+  /// that mounts them. One `mount --all` is faster than running `mount` for each path.
   private static String prepareStagingScript(Map<Path, Path> stagedPaths, Path scratch, Path fstab)
       throws IOException {
     StringBuilder mkdirCommand = new StringBuilder("mkdir scratch");

@@ -23,8 +23,8 @@ import org.asaman.formats.problem.Problem;
 
 /// Finds the strongest sandbox that works on this machine, by launching each candidate in turn.
 ///
-/// @param isSystemTrusted true if the mounted programs are the host's own, and can safely be used
-///   to set up the sandbox
+/// @param isSystemTrusted false if builds run in an untrusted root file system, whose programs must
+///   not be used to set up the sandbox
 record SandboxSelector(
     CacheStore store,
     SandboxSystemMounts systemMounts,
@@ -48,7 +48,7 @@ record SandboxSelector(
 
   /// Returns a launcher for the first sandbox that works, and throws if none does.
   ///
-  /// @param adapter adjusts each sandbox before it is tried, for example for `--hermetic` builds
+  /// @param adapter reconfigures each candidate sandbox before it is tested
   SandboxLauncher selectSandbox(SandboxKind kind, UnaryOperator<Sandbox> adapter) {
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
@@ -142,9 +142,9 @@ record SandboxSelector(
               ExecutionProperties.DEFAULT);
       ChildProcess.ProcessResult result =
           launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
-      // This sandbox runs tools from the cache directory, which must not be mounted noexec. Skip
-      // the check if bubblewrap or unshare failed: Landlock is tried next, and copies the tools
-      // elsewhere.
+      // Build tools are executed from the cache, so fail if it is mounted noexec. Do not fail yet
+      // if bubblewrap or unshare did not work. The next sandbox to try, Landlock, copies the tools
+      // out of the cache.
       if (buildDirectory == null
           && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
         NoexecMountCheck.requireExecAllowed(

@@ -69,8 +69,8 @@ record SandboxSpec(
       exit 0
       """;
 
-  /// Returns the command line to run inside the sandbox. It extracts the input archives, runs the
-  /// command in its environment, and streams the output files.
+  /// Returns the shell command to run inside the sandbox. The shell extracts the input archives,
+  /// runs the build, and writes the output files to stdout as a tar archive.
   List<String> innerCommand() {
     String extractScript =
         systemBinds.stream()

@@ -47,9 +47,11 @@ record SandboxSystemMounts(
 
   private static final String NETWORK_CONFIG_GLOB = "{resolv.conf,ssl,pki,ca-certificates}";
 
-  /// Selects the parts of a Python, PyPy, conda or Rust installation to mount, with one glob per
-  /// subdirectory. Mounting everything could expose private files, because Python may be installed
-  /// directly in a project or home directory.
+  /// The files to mount from a Python, PyPy, conda or Rust installation, as a map from subdirectory
+  /// to glob.
+  ///
+  /// Python may be installed directly in a project or home directory, so mounting the whole
+  /// installation could expose private files.
   private static final Map<String, String> PREFIX_GLOBS =
       Map.of(
           "",

@@ -56,7 +56,8 @@ final class SeccompFilter {
     private static final List<Integer> AMD64_BLOCKED =
         List.of(248, 249, 250, 298, 321, 323, 103, 425, 426, 427);
 
-    /// Newer architectures, such as AArch64 and RISC-V, share Linux's generic system call numbers.
+    /// The numbers of the blocked system calls on AArch64 and RISC-V. Both architectures use
+    /// Linux's generic system call table.
     private static final List<Integer> GENERIC_BLOCKED =
         List.of(217, 218, 219, 241, 280, 282, 116, 425, 426, 427);
   }

@@ -18,10 +18,10 @@ import org.asaman.engine.host.process.OperatingSystem;
 
 /// Identifies the system's compilers and libraries that a native build uses.
 ///
-/// @param rustSysroot the Rust installation, which is visible in every sandbox and comes last on
-///   PATH
-/// @param fingerprint the versions of the compilers, linker, libc, Rust, JDKs and installed
-///   development packages, as lines of text
+/// @param rustSysroot the folder where Rust is installed. Sandboxes expose it and append its `bin`
+///   folder to PATH
+/// @param fingerprint text that lists the versions of the compilers, linker, libc, JDKs and `-dev`
+///   packages
 public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
   /// The empty toolchain, for builds in a separate root file system. Their compilers need no
   /// fingerprint, because the cache key already covers that whole file system.
@@ -88,8 +88,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               PACKAGE_LIST_COMMANDS.stream())
           .toList();
 
-  /// Each line of the fingerprint is labeled with its program's name, as in `cc: ...`. These labels
-  /// replace the unhelpful names `getconf` and `sh`.
+  /// Labels for the output of two commands in the toolchain's fingerprint. All other commands are
+  /// labeled with their program name, as in `cc: ...`.
   private static final Map<List<String>, String> FINGERPRINT_LABELS =
       Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 

@@ -20,8 +20,8 @@ import org.asaman.formats.requirements.ShellTokenizer;
 ///   uses only the host's programs.
 record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean trustsSystem)
     implements Sandbox {
-  /// The directory that the build is chrooted into. `/dev/pts` is reused for this only because
-  /// nothing else is mounted below it.
+  /// The mount point for the build's root directory. `/dev/pts` was chosen only because mounting
+  /// over it hides no other mounts below it.
   private static final String CHROOT_DIRECTORY = "/dev/pts";
 
   @Override
@@ -83,9 +83,10 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
         + "\n";
   }
 
-  /// Returns a script that mounts the host's programs, so that the sandbox setup need not run
-  /// untrusted ones. The script ends by setting `$R` to the subdirectory that becomes the build's
-  /// `/`.
+  /// Returns a shell script that mounts the host's system directories. The sandbox setup can then
+  /// use the host's programs instead of those in the build's untrusted root file system.
+  ///
+  /// The script also sets the variable `$R` to the directory that will be the build's `/`.
   private static String outerRootScript(UnaryOperator<Path> toAccessiblePath) {
     return "mount -t tmpfs -o mode=0755 tmpfs \"$R\"\n"
         + systemMountsScript(SandboxSystemMounts.forHost(List.of()), toAccessiblePath)
@@ -156,16 +157,15 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
 
   /// Returns the script for the last steps of the sandbox setup.
   ///
-  /// First, it sets the host name. Only the host's root user may do that through `/proc`, so the
-  /// fallback is `hostname`.
+  /// First, it sets the host name through `/proc`. That requires real root, so it falls back to the
+  /// `hostname` command.
   ///
-  /// Next, it unmounts the host's file system and prepares a chroot for the build. A chrooted
-  /// process cannot create user namespaces, so the build cannot gain the right to mount or to
-  /// configure a network.
+  /// Next, it unmounts the host's file system and prepares a chroot. Linux forbids new user
+  /// namespaces inside a chroot, so the build cannot use one to gain mount or network privileges.
   ///
-  /// Finally, it remounts everything read-only, except for `/tmp` and the mounts under `/dev`.
-  /// Existing mount options are repeated, because an unprivileged user may not drop them. A failure
-  /// is ignored only if another mount hides the affected one.
+  /// Finally, it remounts everything read-only, except `/tmp` and the mounts under `/dev`. Each
+  /// remount keeps the existing options, because dropping them requires privileges. A failed
+  /// remount is fatal, unless that mount is hidden beneath another one.
   private String pivotRootScript() {
     return """
     (echo "$N" > /proc/sys/kernel/hostname) 2>/dev/null || hostname "$N"

@@ -140,8 +140,10 @@ public final class CacheCleaner {
     return prune(maxAge, maxBytes, Instant.MAX);
   }
 
-  /// @param backupCutoff backups of user files made after this time are kept, and do not count
-  ///   toward `maxBytes`
+  /// Removes the least recently used entries until the cache meets both the age and the size limit.
+  ///
+  /// @param backupCutoff the cache also holds backups of user files; those newer than this time are
+  ///   exempt from both limits
   private Size prune(Duration maxAge, long maxBytes, Instant backupCutoff) throws IOException {
     Instant ageCutoff = Instant.now().minus(maxAge);
     List<CacheEntry> entries = listOldestFirst(backupCutoff);

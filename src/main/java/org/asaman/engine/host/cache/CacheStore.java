@@ -67,9 +67,8 @@ public final class CacheStore implements AutoCloseable {
           ValidatedCacheDirectory.open(root.toAbsolutePath().normalize());
       CacheStore store =
           new CacheStore(directory, PerRunTempDirectory.open(directory.root().resolve("tmp")));
-      // Another process may be evicting entries right now. Take the cache lock once to wait for it.
-      // After that, it can see that this process is running, and keeps the entries that this
-      // process uses.
+      // Take the cache lock briefly, to wait for any eviction in progress. Later evictions will see
+      // that this process is running, and will keep the entries that it uses.
       store.usageTracker.runLocked(() -> {});
       return store;
     } catch (IOException e) {
@@ -200,9 +199,10 @@ public final class CacheStore implements AutoCloseable {
     }
   }
 
-  /// Copies a user's file to `saved/<sha256>` in the cache, and returns the path of this backup. An
-  /// existing backup is overwritten, because it could be corrupt or be a hard link to the user's
-  /// file.
+  /// Copies a user's file to `saved/<sha256>` in the cache, and returns the path of this backup.
+  ///
+  /// Always makes a fresh copy. An existing backup could be corrupt, or could be a hard link that
+  /// changes along with the user's file.
   public Path backUp(Path file) {
     Path tempFile = tempDirectory.newFilePath();
     try {
@@ -424,7 +424,7 @@ public final class CacheStore implements AutoCloseable {
   /// protected until [#close], so a long-running server could otherwise never free space. Entries
   /// used by other open instances stay protected.
   public void releaseUsedEntries() {
-    // Ignore errors. At worst, old cache entries stay protected from eviction for longer.
+    // If this fails, the entries just stay in the cache for longer, so ignore errors.
     ExceptionTranslator.runQuietly(tempDirectory::resetStartTime);
   }
 

@@ -21,9 +21,9 @@ import org.asaman.engine.host.files.FileLocks;
 
 /// Records when each cache entry was last used, for LRU eviction.
 ///
-/// On Unix the mtime must not change, because builds see cached files through hard links. The ctime
-/// is used instead, and is updated by a `chmod` to the same mode. On Windows builds get copies, so
-/// the mtime is used.
+/// On Unix the time of last use is the file's ctime, which a no-op `chmod` updates. Changing the
+/// mtime could affect builds, because their inputs are hard links to cached files. On Windows
+/// builds get copies, so the mtime is used.
 record CacheUsageTracker(Path lockFile) {
   /// The minimum time between two updates of a cache entry's last-use time. The recorded time can
   /// therefore be up to an hour too early.

@@ -13,10 +13,10 @@ import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 
 /// Avoids rehashing unchanged files, as git's index does. A file is hashed again only if its size,
-/// mtime or ctime has changed. All digests are saved together in one cache entry.
+/// mtime or ctime has changed.
 ///
-/// Digests are keyed by inode instead of path. Adding a hard link changes a file's ctime, and this
-/// way one update covers all paths of the file.
+/// Digests are keyed by inode, so all hard links to a file share one entry. When a new link changes
+/// the file's ctime, only that entry needs an update.
 public final class FileDigestCache {
   /// When there are more entries than this, [#save] drops those that the current run has not used.
   private static final int MAX_ENTRIES = 100_000;
@@ -33,8 +33,8 @@ public final class FileDigestCache {
 
   private record Entry(long mtime, long ctime, Digest digest) {}
 
-  /// @param name the name that the digests are saved under. Use one name for all folders whose
-  ///   files are hard-linked to each other.
+  /// Opens the digest cache with the given name. Digests are stored by inode, so folders that share
+  /// hard-linked files should use the same cache name.
   public FileDigestCache(CacheStore store, String name) {
     this.store = store;
     this.key = Digest.ofLines("file digests 1", name);

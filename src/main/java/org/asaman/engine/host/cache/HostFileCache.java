@@ -79,8 +79,8 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
       return program.get().text();
     }
     Digest key = Digest.ofUtf8("answer 1\n" + query);
-    // The cached value has three fields: a hash of the files' metadata, their paths, and the
-    // program's output.
+    // The cached value has three fields: a fingerprint of the program's input files, the paths of
+    // those files, and the program's output.
     String[] fields = cacheStore.get().findText(key).orElse("").split("\0", 3);
     if (fields.length == 3
         && fingerprintAll(fields[1].lines().map(Path::of).toList())

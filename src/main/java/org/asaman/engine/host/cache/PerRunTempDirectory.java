@@ -90,11 +90,11 @@ final class PerRunTempDirectory implements AutoCloseable {
     }
   }
 
-  /// Returns `@HOSTNAME` for use in lock file names, or an empty string if the host name is
+  /// Returns the suffix `@HOSTNAME` for lock file names, or an empty string if the host name is
   /// unknown.
   ///
-  /// On a network file system, another machine's locks may be invisible. The suffix identifies its
-  /// files, so that they are not mistaken for abandoned ones.
+  /// On a network file system, a file that another machine has locked may appear unlocked. The
+  /// suffix lets cleanup skip other machines' recent files, which may still be in use.
   private static String readHostSuffix() {
     return ExceptionTranslator.tryRead(
             () -> "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip())
@@ -131,8 +131,9 @@ final class PerRunTempDirectory implements AutoCloseable {
     return startTimes.stream().min(Comparator.naturalOrder());
   }
 
-  /// Sets this run's recorded start time (the mtime of its lock file) to now. Cache entries are
-  /// protected from eviction only if they were used since about that time.
+  /// Records the current time as this run's start time, by touching the run's `.lock` file. Cache
+  /// cleanup keeps the entries used since a run started, so this allows older entries to be
+  /// evicted.
   void resetStartTime() throws IOException {
     int _ = lockChannel.write(ByteBuffer.wrap(new byte[1]), 0);
   }

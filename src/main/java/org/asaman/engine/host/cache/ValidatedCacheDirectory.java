@@ -110,9 +110,10 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
     }
   }
 
-  /// Returns true if the folder holds a cache in asaman's old format, or the `v2` subfolder that
-  /// replaces such a cache. An old cache may lack some of `ac`, `cas` and `tmp`, because they were
-  /// created on demand.
+  /// Returns true if an old version of asaman used this folder as its cache.
+  ///
+  /// Old versions created the subfolders `ac`, `cas` and `tmp` on demand, so some may be missing. A
+  /// `v2` subfolder also counts, because asaman creates it only inside an old cache.
   private static boolean isLegacyCache(Path root) throws IOException {
     Path tmp = root.resolve("tmp");
     return Stream.of("ac", "cas", "tmp").map(root::resolve).filter(Files::isDirectory).count() > 1

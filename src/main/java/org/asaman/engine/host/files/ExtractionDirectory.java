@@ -8,11 +8,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 
-/// A directory in which files are created at untrusted relative paths, such as those from an
-/// archive.
+/// A directory into which untrusted files are extracted.
 ///
-/// Creating a folder fails if a symlink already has its name. This alone does not keep files inside
-/// the directory: callers must reject paths that contain `..` or pass through a symlink.
+/// This class refuses to create a folder where a symlink exists, but does not fully prevent path
+/// traversal. Callers must reject paths that contain `..` or pass through a symlink.
 public record ExtractionDirectory(Path path) {
 
   /// Throws if the path contains a name that this OS reserves or forbids, such as `nul` or `a:b` on

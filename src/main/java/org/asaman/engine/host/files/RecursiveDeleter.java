@@ -22,9 +22,9 @@ import org.asaman.formats.project.FolderListing;
 
 /// Deletes folders recursively, and stays safe while another process modifies them.
 ///
-/// Operations are relative to an open directory handle and never follow symlinks, so swapping a
-/// folder for a symlink cannot redirect the deletion. The one exception is `chmod` on an unreadable
-/// folder of the current user, which needs a path.
+/// It uses open directory handles instead of paths, and never follows symlinks. So an attacker
+/// cannot redirect the deletion by replacing a folder with a symlink. A path is needed only to
+/// `chmod` an unreadable folder that the current user owns.
 public final class RecursiveDeleter {
   private RecursiveDeleter() {}
 
@@ -73,8 +73,8 @@ public final class RecursiveDeleter {
     WindowsFileRetry.delete(path);
   }
 
-  /// Deletes everything inside `root`. Nested folders are moved up into `root` before they are
-  /// emptied, so that trees of any depth can be deleted.
+  /// Deletes everything inside `root`. Recursing into a very deep tree could exhaust the stack or
+  /// the file descriptors. Instead, each nested folder is moved up into `root` and emptied there.
   private static void deleteContents(SecureDirectoryStream<Path> root, Path path)
       throws IOException {
     Deque<Path> pendingFolders = new ArrayDeque<>(deleteFilesAndListFolders(root));

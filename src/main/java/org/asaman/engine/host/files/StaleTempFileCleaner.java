@@ -12,9 +12,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Removes the `.asaman-UUID` temporary files that a killed process left behind.
 ///
-/// The folder may be shared with other users. Files are never opened, because one could be a named
-/// pipe. Only names of that form are deleted, so even a malicious symlink cannot cause other files
-/// to be lost.
+/// This is safe in a folder shared with other users. The cleaner never opens a file, so a named
+/// pipe cannot block it. Even if a symlink redirects it to another folder, it deletes only files
+/// named `.asaman-UUID`.
 public final class StaleTempFileCleaner {
   /// A temporary file that has not changed for this long is considered abandoned.
   private static final Duration STALE_AFTER = Duration.ofSeconds(2);

@@ -31,15 +31,14 @@ public final class UnixFileOwnership {
     return ConfigReader.readForInput(userPath, configFile -> requireTrusted(configFile, userPath));
   }
 
-  /// Reads the asaman configuration in a project folder. Throws if another user could have put the
-  /// configuration there, as in `/tmp`.
+  /// Reads the asaman configuration file in a project folder. Throws if another user may have
+  /// planted the file, which is possible in shared folders such as `/tmp`.
   public static ProjectConfig readConfigIn(Path folder) {
     return ConfigReader.readFromFolder(folder, configFile -> requireTrusted(configFile, folder));
   }
 
-  /// Reads the configuration for `asaman verify` from the folder of `userPath`. The result includes
-  /// the verification findings that the project has marked as accepted, which are stored in a
-  /// separate file.
+  /// Reads the settings for `asaman verify`, plus the accepted findings in `asaman-accepted.toml`.
+  /// Looks for both next to the given file.
   public static ProjectConfig readVerifyConfig(Path userPath) {
     ProjectConfig config = readConfigBeside(userPath);
     Path file = AcceptedFindingsFile.pathFor(userPath);

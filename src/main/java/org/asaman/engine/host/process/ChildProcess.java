@@ -210,18 +210,18 @@ public record ChildProcess(
     return new TimeoutException("no end within " + timeout.toSeconds() + " s");
   }
 
-  /// Kills a process and its descendants, and waits for the process to exit, ignoring interrupts.
+  /// Kills a process and its descendants, and waits for the process to exit. Interrupts do not end
+  /// the wait.
   ///
-  /// The descendants are killed first, and `process` gets a few seconds to exit on its own. A
-  /// sandbox launcher exits only when everything inside the sandbox is dead, so this ensures that
-  /// nothing is left running.
+  /// The descendants are killed first, and the parent gets a few seconds to exit by itself. If the
+  /// parent is a sandbox, its normal exit proves that nothing inside is still running.
   public static void killTree(Process process) {
     boolean interrupted = false;
     long deadline = System.nanoTime() + KILL_GRACE_PERIOD.toNanos();
     for (boolean isFirstPass = true; process.isAlive(); isFirstPass = false) {
       List<ProcessHandle> descendants = process.descendants().toList();
-      // Kill the deepest descendants first. If processes keep forking, the newest child is the one
-      // about to fork next.
+      // Kill the deepest descendants first. In a chain of forking processes, this stops the newest
+      // one before it can fork again.
       for (ProcessHandle descendant : descendants.reversed()) {
         if (!descendant.destroyForcibly() && descendant.isAlive()) {
           // This descendant belongs to another user, so we cannot kill it. Send SIGTERM to

@@ -26,11 +26,11 @@ public interface ProcessExecutionContext {
     }
   }
 
-  /// Runs a program and waits for it to exit.
+  /// Runs a program and waits for it to exit. In a container, the requested working directory is
+  /// ignored.
   ///
-  /// In a container, the requested working directory is ignored. The program also writes to a copy
-  /// of each writable mount, which replaces the original afterwards. Writable mounts must therefore
-  /// come from `CacheStore.createTempFolder`.
+  /// Writable mounts must be temporary folders from `CacheStore.createTempFolder`. After a run in a
+  /// container, each of these folders is deleted and replaced with the container's modified copy.
   default ChildProcess.ProcessResult run(ChildProcess process, List<Mount> mounts)
       throws IOException, TimeoutException {
     return process.run();
@@ -48,8 +48,8 @@ public interface ProcessExecutionContext {
     return guestPath;
   }
 
-  /// Returns the environment variables for a program in the container, given those of the host.
-  /// Without a container, returns them unchanged.
+  /// Returns the environment variables to run a program with. Outside a container, this is just
+  /// `hostEnvironment`.
   default Map<String, String> environment(Map<String, String> hostEnvironment) {
     return hostEnvironment;
   }

@@ -24,12 +24,12 @@ public final class RequestResponseProcessPool {
   private final Semaphore permits;
   private final Deque<IdleWorker> idleWorkers = new ConcurrentLinkedDeque<>();
 
-  /// Describes how to start one worker process. The worker may depend on a helper service that
-  /// asaman runs for it.
+  /// Describes how to start one worker process. asaman may also run a service for the worker, such
+  /// as a local HTTP proxy.
   ///
   /// @param program the process to start; its timeout applies to each request
-  /// @param serviceFailure returns the helper service's error, if it had one
-  /// @param stopService shuts down the helper service; called after the worker has stopped
+  /// @param serviceFailure returns the service's error, if any
+  /// @param stopService shuts down the service after the worker has stopped
   public record WorkerSpec(
       ChildProcess program,
       Supplier<Optional<RuntimeException>> serviceFailure,

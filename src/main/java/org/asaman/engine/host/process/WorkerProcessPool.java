@@ -23,8 +23,8 @@ public final class WorkerProcessPool {
 
   /// A worker that is waiting for its next task.
   ///
-  /// @param idleSinceNanos makes each return to the pool a distinct entry. Otherwise an old idle
-  ///   timer could stop a worker that has been reused since.
+  /// @param idleSinceNanos when this idle period began. It keeps the timeout of an earlier idle
+  ///   period from stopping the worker
   private record IdleWorker(Worker worker, long idleSinceNanos) {}
 
   private record Worker(Process process, ShutdownHook shutdownHook) {

@@ -119,11 +119,10 @@ public final class CredentialProvider {
     return configuredUrlsFor(page).findFirst().orElse(page);
   }
 
-  /// Looks up credentials from `uv auth login` and the keyring, typically after the server rejected
-  /// a request. Later calls to [#authorization] use them.
+  /// Loads credentials from `uv auth login` or the keyring, for later calls to [#authorization].
   ///
-  /// @param authRequired true if the server is known to require credentials. If false, the keyring
-  ///   is queried only for an index URL like `https://user@host/`, which lacks a password.
+  /// The keyring is queried only if `authRequired` is true, or if the index URL has a user name but
+  /// no password.
   public void loadStoredCredentials(URI url, boolean authRequired) {
     if (indexRouter.authPolicyFor(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
       originsRequiringAuth.add(Urls.origin(url));

@@ -45,11 +45,11 @@ public final class Keyring {
     return credentialsByIndex.computeIfAbsent(indexUrl, this::queryIndex);
   }
 
-  /// Returns the index URL with `user:password@` from the keyring, or unchanged if there are no
-  /// credentials.
+  /// Adds `user:password@` from the keyring to an index URL. Returns the URL unchanged if no
+  /// credentials are found.
   ///
-  /// The `keyring` command is run only for a URL like `https://user@host/`, which lacks a password.
-  /// Other URLs get only credentials that were fetched earlier.
+  /// Runs the `keyring` command only if the URL has a user but no password, as in
+  /// `https://user@host/`. For other URLs, only the in-memory cache is consulted.
   public URI addCredentials(URI indexUrl) {
     boolean lacksPassword =
         Urls.credentials(indexUrl).filter(credentials -> credentials.endsWith(":")).isPresent();

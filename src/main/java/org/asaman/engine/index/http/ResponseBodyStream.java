@@ -9,8 +9,8 @@ import org.asaman.formats.archive.BulkReadInputStream;
 /// An HTTP response body that fails if the server sends it too slowly.
 public final class ResponseBodyStream extends BulkReadInputStream {
 
-  /// A time limit for a download that grows as data arrives. The server must average
-  /// `minBytesPerSecond`, and gets `gracePeriod` as extra time.
+  /// Limits how long a download may take. The allowed time is `gracePeriod`, plus one second for
+  /// every `minBytesPerSecond` bytes received.
   public record TimeLimit(Duration gracePeriod, long minBytesPerSecond) {
     /// A fixed limit that is long enough for the largest index pages on a slow connection.
     public static final TimeLimit INDEX_PAGE =
@@ -32,7 +32,9 @@ public final class ResponseBodyStream extends BulkReadInputStream {
   private final long startNanos = System.nanoTime();
   private long bytesRead;
 
-  /// @param abort closes the connection, unless the body has been read completely
+  /// Wraps the body of an HTTP response.
+  ///
+  /// @param abort cancels the download if it is still in progress; called by [#close]
   ResponseBodyStream(InputStream in, Runnable abort, URI url, TimeLimit timeLimit) {
     this.in = in;
     this.abort = abort;

@@ -24,8 +24,8 @@ import org.asaman.engine.host.process.OperatingSystem;
 /// Loads CA certificates, including corporate ones, from the Windows certificate store or the macOS
 /// keychain.
 final class SystemCertificates {
-  /// The offsets of the certificate's data pointer and length in the `CERT_CONTEXT` struct on
-  /// 64-bit Windows.
+  /// The offset of the pointer to the certificate's bytes in the `CERT_CONTEXT` struct on 64-bit
+  /// Windows.
   private static final int DATA_POINTER_OFFSET = 8;
 
   private static final int DATA_LENGTH_OFFSET = 16;

@@ -187,8 +187,9 @@ public final class Urls {
     return hashIndex < 0 ? url : URI.create(text.substring(0, hashIndex));
   }
 
-  /// Returns the URL with `user:password@` inserted before the host. Both parts of `credentials`
-  /// are percent-encoded.
+  /// Returns the URL with `user:password@` inserted before the host.
+  ///
+  /// @param credentials `user:password`, not yet percent-encoded
   public static URI withUserInfo(URI url, String credentials) {
     String[] parts = credentials.split(":", 2);
     String userInfo = encode(parts[0]) + ":" + encode(parts[1]);

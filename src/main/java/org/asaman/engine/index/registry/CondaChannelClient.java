@@ -224,11 +224,11 @@ public final class CondaChannelClient {
     };
   }
 
-  /// Makes the conda solver download per-package metadata (shards) through asaman's local proxy.
+  /// Rewrites a conda channel's index so that its per-package metadata files (shards) are fetched
+  /// through asaman's local proxy. Otherwise the solver could request them directly, without the
+  /// user's credentials.
   ///
-  /// A channel's list of shards may give an absolute URL, which the solver would request without
-  /// the user's credentials. This method replaces that URL, and returns the digest of the rewritten
-  /// list.
+  /// @return the digest of the rewritten index, or `digest` if no change is needed
   private Digest routeShardsThroughProxy(String path, Digest digest) {
     Optional<CondaShardedRepodata> index =
         CondaShardedRepodata.read(store.verifiedPath(digest))

@@ -27,7 +27,7 @@ record CondaShardedRepodata(String content, int urlStart, int urlEnd, String sha
   private static final String ENCODED_URL_KEY = (char) (MSGPACK_FIXSTR + 15) + "shards_base_url";
 
   /// Reads a `repodata_shards.msgpack.zst` file. Returns empty if it is malformed or has no
-  /// `shards_base_url`. The conda solver then gets the file unchanged, and reports any error.
+  /// `shards_base_url`. Reporting errors is left to the conda solver, which reads the same file.
   static Optional<CondaShardedRepodata> read(Path file) {
     try (InputStream in = new ZstdInputStream(Files.newInputStream(file))) {
       byte[] bytes = in.readNBytes(MAX_FILE_BYTES);

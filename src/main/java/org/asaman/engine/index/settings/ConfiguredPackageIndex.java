@@ -47,7 +47,7 @@ public record ConfiguredPackageIndex(
         name, Optional.of(url), role, pinnedPackages, excludedPackages, authPolicy);
   }
 
-  /// Returns a copy in which `packages` must also come from this index.
+  /// Returns a copy with more pinned packages. A pinned package must be downloaded from this index.
   public ConfiguredPackageIndex withPinnedPackages(Collection<String> packages) {
     Set<String> mergedPackages = new HashSet<>(pinnedPackages);
     mergedPackages.addAll(packages);

@@ -6,21 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Makes each package come from the index that a lock file such as `uv.lock` records for it.
+/// Assigns each package to the index that the application's lock file (such as `uv.lock`) names for
+/// it.
 ///
-/// The project's settings take precedence. The lock file cannot add an index, or move a package
-/// that the settings assign to another one.
+/// Only indexes from the project's settings can be chosen. If the settings already assign a package
+/// to an index, the settings win.
 public final class LockfileIndexAssigner {
   private LockfileIndexAssigner() {}
 
   public static List<ConfiguredPackageIndex> apply(
       List<ConfiguredPackageIndex> configuredIndexes, List<RequirementLine> lines) {
-    Map<String, Set<LockedPackageIndex>> indexesByPackage = new HashMap<>();
+    Map<String, Set<PackageIndexReference>> indexesByPackage = new HashMap<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
           && configuredIndexes.stream()
@@ -43,12 +44,12 @@ public final class LockfileIndexAssigner {
         .toList();
   }
 
-  /// Returns true if a package must be downloaded from the index `source`.
+  /// Returns true if a package must be downloaded from the given index (`source`).
   ///
-  /// @param lockedIndexes the indexes that the lock file records for the package. There can be
-  ///   several, as for CPU and GPU builds of torch in conflicting extras
+  /// @param lockedIndexes the package's indexes according to the application's lock file. For
+  ///   example, torch may have one index for CPU builds and one for GPU builds
   private static boolean shouldPin(
-      Set<LockedPackageIndex> lockedIndexes,
+      Set<PackageIndexReference> lockedIndexes,
       ConfiguredPackageIndex source,
       List<ConfiguredPackageIndex> configuredIndexes) {
     boolean isInLock = lockedIndexes.stream().anyMatch(index -> refersTo(index, source));
@@ -56,15 +57,15 @@ public final class LockfileIndexAssigner {
       return isInLock;
     }
     if (lockedIndexes.size() > 1) {
-      // The lock file may name an index that is not in the settings. Assume that the main index is
-      // a mirror of it.
+      // If the lock file names an unknown index, assume that the user's main index mirrors that
+      // unknown index.
       return isInLock
           || lockedIndexes.stream()
               .anyMatch(
                   index -> configuredIndexes.stream().noneMatch(other -> refersTo(index, other)));
     }
-    // If the main index is the only one searched by default, packages come from it anyway.
-    // Assigning them to it would only change cache keys whenever the lock file changes.
+    // Pin a package to the main index only if other indexes would be searched too. Needless pins
+    // would invalidate cached results whenever the application's lock file changes.
     return isInLock
         && configuredIndexes.stream()
                 .filter(other -> other.role() != ConfiguredPackageIndex.Role.EXPLICIT)
@@ -72,7 +73,7 @@ public final class LockfileIndexAssigner {
             > 1;
   }
 
-  private static boolean refersTo(LockedPackageIndex lockedIndex, ConfiguredPackageIndex source) {
+  private static boolean refersTo(PackageIndexReference lockedIndex, ConfiguredPackageIndex source) {
     return source
         .index()
         .filter(index ->

@@ -51,8 +51,8 @@ public record PackageManagerConfigReader(
         .tableOrEmpty(name);
   }
 
-  /// Returns the TOML tables that declare the dependency `key`. For example, `foo = { version = "1"
-  /// }` has one table, an array can have several, and `foo = "1"` has none.
+  /// Returns a dependency's TOML value as a list of tables. The value may be one table or an array
+  /// of tables. A plain version string, as in `foo = "1"`, gives an empty list.
   public static List<TomlTableReader> dependencyTables(TomlTableReader table, String key) {
     return table.isTable(key)
         ? List.of(table.table(key))

@@ -43,7 +43,9 @@ public final class PipConfigReader {
   private final Map<Key, String> values = new HashMap<>();
   private final Map<String, String> environment;
 
-  /// @param prefix the interpreter's `sys.prefix`, which may contain its own `pip.conf`
+  /// Reads pip's configuration files and the `PIP_*` environment variables.
+  ///
+  /// @param prefix the Python environment's folder (`sys.prefix`), which may contain a `pip.conf`
   public PipConfigReader(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
     configFiles(prefix).stream()
@@ -60,8 +62,8 @@ public final class PipConfigReader {
     return OperatingSystem.current() == OperatingSystem.WINDOWS ? "pip.ini" : "pip.conf";
   }
 
-  /// Returns a pip setting as `pip download` would see it. If it is unset there, falls back to the
-  /// `[install]` section.
+  /// Returns a pip setting. Looks in the environment variables first, and then in the `[download]`,
+  /// `[global]` and `[install]` sections of pip's configuration.
   public Optional<String> value(String name) {
     return firstValue(name, ENVIRONMENT_SECTION, "download", "global", "install");
   }

@@ -16,14 +16,11 @@ import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.formats.requirements.Release;
 
-/// The build dependencies between the packages of a lock, which determine the build order.
+/// Records which build tools each package in a build lock needs. This determines the build order. A
+/// tool named by `--allow-binary` is downloaded, so it has no dependencies.
 ///
-/// A package depends on every tool in its build environment. A tool named by `--allow-binary` is
-/// downloaded, so it has no dependencies.
-///
-/// Tools can form a cycle: setuptools and wheel may need each other. `--seed wheel` breaks that
-/// cycle by using the published copy of wheel to build both tools. Packages outside the cycle use
-/// the copy built from source.
+/// Two tools A and B may need each other. `--seed A` breaks that cycle: the published wheel of A is
+/// used to build both A and B. Packages outside the cycle then use the newly built A.
 public final class BuildDependencyGraph {
   private final BuildLock lock;
   private final Map<Release, Set<Release>> transitiveCache = new ConcurrentHashMap<>();
@@ -47,9 +44,13 @@ public final class BuildDependencyGraph {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Decides which wheel of the tool `dependency` is used to build `dependent` with
-  /// `--build-deps=source`. Normally the tool is built from source. Its published wheel is used if
-  /// `--allow-binary` names it, or if `--seed` names it to break a cycle with `dependent`.
+  /// Decides whether a build tool is built from source under `--build-deps=source`. The tool's
+  /// published wheel is used instead in two cases:
+  /// - The tool is listed in `--allow-binary`.
+  /// - The tool is listed in `--seed`, and building it first would cause a dependency cycle.
+  ///
+  /// @param dependent the package that needs the tool
+  /// @param dependency the tool
   public BuildToolWheel.Origin origin(Release dependent, Release dependency) {
     return lock.requirement(dependency)
         .binaryOrigin()

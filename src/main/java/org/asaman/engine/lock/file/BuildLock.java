@@ -118,9 +118,9 @@ public record BuildLock(
     return Optional.ofNullable(requirements.get(release)).orElseThrow();
   }
 
-  /// Returns the build tools that are downloaded as wheels despite `--build-deps=source`.
+  /// Returns the build tools that the user has exempted from being built from source.
   ///
-  /// @param origin `SEED` for the tools named by `--seed`, or `ALLOWED` for those named by
+  /// @param origin the option that exempted them: `SEED` for `--seed`, or `ALLOWED` for
   ///   `--allow-binary`
   public Set<ProjectName> binaryTools(BuildToolWheel.Origin origin) {
     return requirements.values().stream()
@@ -173,8 +173,8 @@ public record BuildLock(
     return toolchain.map(PinnedToolchain::spec).orElse(ToolchainSpec.DEFAULT).defaults();
   }
 
-  /// Returns a warning if the lock was created with another Python version, such as 3.11.7 instead
-  /// of 3.11.9. A `--hermetic` lock supplies its own Python, so it never gets this warning.
+  /// Returns a warning if the current Python version differs from the one that this build lock was
+  /// created with. Never warns for `--hermetic` builds, because they download the pinned Python.
   public Optional<String> pythonMismatchWarning(PythonInterpreter currentPython) {
     return Optional.of(
             "was made with Python %s, and this is %s: wheels with machine code may get other hashes; asaman lock --hermetic pins Python too"
@@ -184,10 +184,10 @@ public record BuildLock(
                 && !interpreter.version().equals(currentPython.version()));
   }
 
-  /// Returns true if the package entries can be kept when switching to `newToolchain`.
+  /// Returns true if this build lock stays valid after switching to `newToolchain`.
   ///
-  /// With `--hermetic`, each package's conda libraries were resolved against the lock's toolchain.
-  /// Any change to that toolchain then invalidates the entries.
+  /// Any toolchain change invalidates a `--hermetic` lock, because its conda libraries were chosen
+  /// to fit the old toolchain.
   public boolean isValidWithToolchain(Optional<PinnedToolchain> newToolchain) {
     return hermeticToolchain().equals(withToolchain(newToolchain).hermeticToolchain());
   }

@@ -21,14 +21,12 @@ import org.asaman.formats.requirements.Release;
 public final class BuildLockAssembler {
   private BuildLockAssembler() {}
 
-  /// Creates a build lock for `packages`. Entries of `requirements` that no package needs are
-  /// dropped.
+  /// Creates a build lock for the given packages, leaving out unused build requirements.
   ///
-  /// @param seeds the build tools named by `--seed`, whose published wheels may be used to break a
-  ///   dependency cycle
-  /// @param allowedBinaries the build tools named by `--allow-binary`, which are always downloaded
-  ///   as wheels
-  /// @throws AsamanException if a dependency cycle remains; the error lists all such cycles
+  /// @param seeds the build tools that may be downloaded as wheels to break a dependency cycle
+  ///   (`--seed`)
+  /// @param allowedBinaries the build tools that are always downloaded as wheels (`--allow-binary`)
+  /// @throws AsamanException if a dependency cycle cannot be broken
   public static BuildLock assemble(
       PythonInterpreter interpreter,
       boolean fromSource,
@@ -55,7 +53,6 @@ public final class BuildLockAssembler {
   }
 
   /// Creates the content of `pyproject.build.toml`, which pins a local project's build tools.
-  /// `--build-deps=source` does not apply to this file.
   public static BuildLock forProject(
       PythonInterpreter interpreter,
       LockedPackage project,
@@ -69,10 +66,10 @@ public final class BuildLockAssembler {
         /* allowedBinaries= */ Set.of());
   }
 
-  /// Returns a copy of the lock that marks the build tools whose published wheels break dependency
-  /// cycles.
+  /// Returns a copy of the build lock with the seeds marked. When build tools need each other to
+  /// build, one must be downloaded as a wheel first. That tool is called a seed.
   ///
-  /// @param seeds the tools named by `--seed`. A tool that is not part of a cycle is ignored
+  /// @param seeds the tools named by `--seed`. Only those in a dependency cycle are marked
   static BuildLock markSeeds(BuildLock lock, Set<ProjectName> seeds) {
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
     SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>(lock.requirements());
@@ -88,11 +85,10 @@ public final class BuildLockAssembler {
     return new BuildLock(lock.interpreter(), lock.fromSource(), lock.packages(), requirements);
   }
 
-  /// Returns an error for each cycle of build tools that need each other. A cycle is fine if one of
-  /// its tools is in `seeds`, because that tool's published wheel is used first.
+  /// Returns an error for each dependency cycle among the build tools. Each error suggests a tool
+  /// to pass to `--seed`, which breaks the cycle by using the tool's published wheel.
   ///
-  /// Each error suggests a tool to pass to `--seed`. If a tool needs itself, it is the only choice.
-  /// Otherwise the tool with the fewest dependencies is suggested.
+  /// @param seeds the tools already passed to `--seed`; cycles that contain one are not reported
   static List<Problem> findUnbrokenCycles(BuildLock lock, Set<ProjectName> seeds) {
     List<Problem> problems = new ArrayList<>();
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);

@@ -110,9 +110,9 @@ public record BuildLockDiff(
               oldLock.toolchain().map(toolchain -> toolchain.with(oldEntry.pins())),
               newLock.toolchain().map(toolchain -> toolchain.with(entry.pins())))) {
         String name = nameOnWheelPlatform(pin.name(), newLock.target().platform());
-        // An existing wheel tells us which libraries the package bundles. Without a wheel, guess: a
-        // well-known library counts as bundled, unless the change is in the base toolchain of all
-        // builds.
+        // Decide whether the wheel bundles this conda package. If the wheel is not built yet,
+        // assume that it bundles well-known libraries, except those in the toolchain that all
+        // builds share.
         boolean isBundled =
             bundledNames
                 .map(names -> names.contains(name))
@@ -135,11 +135,11 @@ public record BuildLockDiff(
     }
   }
 
-  /// Removes the platform suffix that conda package names have when cross-compiling:
-  /// `openssl:linux-aarch64` becomes `openssl`.
+  /// Returns a conda package's name without the platform: `openssl:linux-aarch64` becomes
+  /// `openssl`.
   ///
-  /// When cross-compiling, a package without a suffix runs only on the build machine. It cannot end
-  /// up in the wheel, so the result is an empty string.
+  /// When cross-compiling, returns an empty string for the build machine's packages, because they
+  /// cannot end up in the wheel.
   private static String nameOnWheelPlatform(String fullName, LinuxTargetPlatform platform) {
     return platform == LinuxTargetPlatform.BUILD_HOST
         ? fullName

@@ -128,8 +128,8 @@ public final class BuildLockFile {
     }
   }
 
-  /// Returns the lock as it would be after writing it to `file` and reading it back. Writes
-  /// nothing.
+  /// Converts a build lock to TOML and parses it back, in memory. Paths are resolved as if the TOML
+  /// were saved at `file`.
   public static MultiTargetBuildLock roundTrip(
       MultiTargetBuildLock lock, PackageSelection selection, Path file) {
     return BuildLockReader.read(

@@ -247,8 +247,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         table.parseRequired("version", Version::parse));
   }
 
-  /// Reads the `build-requirements` tables of one package, and returns the tools' names and
-  /// versions. Also adds each tool to `requirements`, which collects the tools of all packages.
+  /// Reads the build requirements of one package, and returns their names and versions. Also merges
+  /// their full entries into the `requirements` map, which all packages share.
   private List<Release> readPackageTools(
       TomlTableReader entry, Map<Release, LockedBuildRequirement> requirements) {
     List<Release> tools = new ArrayList<>();

@@ -196,8 +196,9 @@ public final class BuildLockWriter {
         this::formatFile);
   }
 
-  /// Returns true if a build tool's wheel should be written to the lock. Lock format 1.0 lists all
-  /// wheels. Format 2.0 omits wheels for other platforms and Python versions than the build uses.
+  /// Returns true if the build lock should list this wheel of a build tool. The old lock format
+  /// lists every wheel. The multi-target format lists only wheels that match the build's Python
+  /// version and platform.
   private boolean shouldList(DistributionFile wheel) {
     return !hasTargets
         || WheelName.tryParse(wheel.filename()).stream()

@@ -40,8 +40,8 @@ public final class BundledLibraryFinder {
               .filter(component -> component.hasPurlType("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
-      // Record a wheel only if its libraries are known: either its SBOM lists them, or the wheel
-      // contains none. A damaged wheel is skipped.
+      // Add the wheel to the result only if its SBOM lists its bundled libraries, or if it bundles
+      // none. Otherwise its libraries are unknown.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
               .filter(

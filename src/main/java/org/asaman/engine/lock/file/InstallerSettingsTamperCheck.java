@@ -15,20 +15,21 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// Detects uv or pip settings that an attacker added to a build lock, such as an extra build tool
 /// or environment variable.
 ///
-/// The lock holds a copy of the user's settings, so a setting found only in the lock is suspicious.
-/// But the user may just have removed that setting after locking. To allow that case, the local
-/// cache remembers which settings the user once had.
+/// A setting in the build lock is trusted if the user's own configuration has it now, or had it
+/// earlier. The local cache remembers the earlier settings.
 public record InstallerSettingsTamperCheck(CacheStore store, PinnedBuildInputsFile file) {
-  /// Records in the local cache that the uv or pip settings in `lock` came from the user. Call this
-  /// only for a lock that was just created from the user's configuration.
+  /// Marks the uv or pip settings in a build lock as trusted. Call this only if the lock was just
+  /// created from the user's own configuration.
+  ///
+  /// This works because [#requireTrusted] remembers the settings that it is given.
   public void markTrusted(BuildLock lock) {
     lock.packages().values().forEach(entry -> requireTrusted(entry, entry.installer()));
   }
 
-  /// Throws if a lock entry has uv or pip settings that did not come from the user's configuration.
+  /// Throws if an entry of the build lock has uv or pip settings that the user never configured.
   ///
-  /// The lock in an offline bundle is exempt. A bundle does not include the configuration, and
-  /// `asaman bundle` ran this check when creating it.
+  /// Offline bundles are exempt, because they do not include the user's configuration. They were
+  /// already checked by `asaman bundle`.
   public void requireTrusted(LockedPackage entry, InstallerBuildSettings currentSettings) {
     AsamanException.throwIfAny(
         findMismatch(file, entry, currentSettings).filter(_ -> file.strict()).stream().toList());
@@ -56,11 +57,11 @@ public record InstallerSettingsTamperCheck(CacheStore store, PinnedBuildInputsFi
     }
   }
 
-  /// Compares the uv or pip settings in a lock entry with the user's current ones, and returns any
-  /// mismatch. A mismatch is an error when verifying, and a warning when building.
+  /// Returns a problem if the uv or pip settings saved in the build lock differ from the user's
+  /// current settings. The problem fails a verification, but is only a warning in a build.
   ///
-  /// Extra build tools, environment variables and config settings must be the same. The lock must
-  /// also contain all of the user's build constraints and `no-binary` entries.
+  /// The build lock is allowed to be stricter: it may have additional build constraints and
+  /// `no-binary` entries.
   public static Optional<Problem> findMismatch(
       PinnedBuildInputsFile file, LockedPackage entry, InstallerBuildSettings currentSettings) {
     InstallerBuildSettings lockedSettings = entry.installer();

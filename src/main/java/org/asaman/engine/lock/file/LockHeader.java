@@ -13,25 +13,25 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The options that a build lock was created with. They can be recovered from a damaged lock, so
-/// that the lock can be regenerated with the same options.
+/// The options that a build lock was created with. They can be read even from a damaged file, in
+/// order to regenerate it.
 ///
-/// @param selection the extras, groups and `only-binary` packages. Both sides of a git conflict are
-///   included
-/// @param options the Python versions, platforms and build mode; empty if no Python version could
-///   be read
-/// @param hermeticSpecs the requested toolchain for each Python and platform; empty without
-///   `--hermetic`
+/// @param selection the extras, groups and `only-binary` packages. If the file has a merge
+///   conflict, this is the union of both sides
+/// @param options the other options, such as Python versions and platforms; empty if no Python
+///   version could be read
+/// @param hermeticSpecs the toolchains requested with `--hermetic`, one per Python version and
+///   platform
 public record LockHeader(
     PackageSelection selection, Optional<LockOptions> options, List<ToolchainSpec> hermeticSpecs) {
   static final LockHeader NONE =
       new LockHeader(PackageSelection.DEFAULT, Optional.empty(), List.of());
 
-  /// Returns true if `text` is a build lock created with `--hermetic`, meaning that it pins Python
-  /// too.
+  /// Returns true if `text` is a build lock that was created with `--hermetic`. Only such locks
+  /// have a `spec` key that mentions Python.
   ///
-  /// Looks only for a `spec` key that mentions Python, and tolerates errors and newer formats.
-  /// Otherwise, someone could make asaman ignore such a lock just by damaging it.
+  /// Tolerates syntax errors and newer formats, so that an attacker cannot turn off hermetic builds
+  /// by corrupting the lock.
   public static boolean isHermetic(String text) {
     return GitMergeConflictParser.splitSides(text).stream()
         .map(side -> TomlTableReader.parseLeniently("", side).flatten())
@@ -109,8 +109,8 @@ public record LockHeader(
             .toList());
   }
 
-  /// Parses the `options` and `created-by` keys at the top of a build lock. In lock format 1.0,
-  /// `options` is written as a comment: `# options = ["--extra=db"]`.
+  /// Reads the options that a build lock was created with, such as `--extra=db`. They determine
+  /// which packages it covers. Format 1.0 stores them in a comment: `# options = ["--extra=db"]`.
   static PackageSelection parseSelection(String file, String text) {
     List<TomlTableReader> sides =
         GitMergeConflictParser.splitSides(text).stream()
@@ -124,7 +124,7 @@ public record LockHeader(
     try {
       return PackageSelection.parse(
           sides.stream().flatMap(side -> side.strings("options").stream()).toList(),
-          LockCreatedByField.parse(sides.getFirst().optionalString("created-by").orElse("")));
+          LockCreatorCommand.parse(sides.getFirst().optionalString("created-by").orElse("")));
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "correct its 'options'");
     }

@@ -21,9 +21,8 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 /// The options that apply to a whole build lock.
 ///
 /// @param pythons the Python versions in build order; empty if none is chosen yet
-/// @param platforms the platforms to build for, in build order. The first one builds the pure
-///   Python wheels. The build machine's platform is sorted first, so adding a platform does not
-///   change those wheels
+/// @param platforms the target platforms in build order. The build machine's platform comes first,
+///   so that pure Python wheels are still built there after another platform is added
 /// @param hermetic true if the lock also pins Python, compilers and system libraries
 /// @param fromSource true if build tools are built from source
 public record LockOptions(
@@ -106,10 +105,10 @@ public record LockOptions(
     }
   }
 
-  /// Reorders the Python versions in `settings` to match the existing build lock of `input`.
+  /// Returns the settings with the Python versions in the same order as in the build lock.
   ///
-  /// The order matters, because the first Python builds the wheels that work on all versions. Using
-  /// the lock's order keeps those wheels unchanged if a TOML formatter sorts the user's list.
+  /// The first Python builds the wheels that all versions share. Without this step, a TOML
+  /// formatter that sorts the user's list of versions could change those wheels.
   public static ProjectConfig withLockedPythonOrder(ProjectConfig settings, Path input) {
     return settings
         .findSyncConfig(input)
@@ -164,9 +163,9 @@ public record LockOptions(
 
   /// Returns a copy that builds for the given Python versions, such as `3.12`.
   ///
-  /// Existing versions stay first, so each existing wheel is still built by the same Python. New
-  /// versions are appended oldest first, because newer Pythons can reuse the `abi3` wheels of an
-  /// older one.
+  /// Order matters, because later Pythons reuse the `abi3` wheels that the first one builds.
+  /// Versions that were already configured therefore stay at the front. New versions are appended,
+  /// oldest first.
   public LockOptions withMinorVersions(List<String> versions) {
     return withPythons(
         Stream.concat(

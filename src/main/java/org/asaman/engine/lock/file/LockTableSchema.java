@@ -6,9 +6,9 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// The allowed keys of each TOML table in a build lock.
 ///
-/// An attacker may edit a lock, so asaman must check its values against files that people review,
-/// such as `pyproject.toml`. When you add a key, state in `lock-fields.txt` whether those files
-/// determine its value. `LockFieldsTest` fails until you do.
+/// An attacker could edit the build lock. When you add a key, decide whether asaman can check its
+/// value against a reviewed file, such as `pyproject.toml`. Record the answer in `lock-fields.txt`,
+/// or `LockFieldsTest` will fail.
 enum LockTableSchema {
   TOP("lock-version created-by build-deps"),
   TOP_WITH_TARGETS("build-rules options targets"),

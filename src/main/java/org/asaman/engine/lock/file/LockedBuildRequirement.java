@@ -18,8 +18,8 @@ import org.asaman.formats.requirements.Release;
 /// A build lock's entry for one version of a build tool, such as setuptools 70.0.
 ///
 /// @param files the tool's wheels and sdist, each with at least one hash
-/// @param binaryOrigin present if `--seed` or `--allow-binary` permits the tool's published wheel
-///   despite `--build-deps=source`
+/// @param binaryOrigin the option that exempts this tool from being built from source, such as
+///   `--allow-binary`; empty if there is none
 public record LockedBuildRequirement(
     Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> binaryOrigin) {
 
@@ -47,8 +47,8 @@ public record LockedBuildRequirement(
   ///
   /// @param cutoff only wheels uploaded before this time are allowed; empty to allow all wheels
   PinnedBuildRequirement toPin(Optional<Instant> cutoff) {
-    // A tool from the user's project must never be downloaded from an index instead. Require an
-    // all-zero hash, which no file matches.
+    // This tool is part of the user's project, but an index could have a package of the same name.
+    // To block that download, require an all-zero hash, which no file matches.
     if (isFromProject()) {
       return new PinnedBuildRequirement(
           release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));

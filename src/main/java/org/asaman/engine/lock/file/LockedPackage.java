@@ -24,17 +24,14 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param source the sdist; empty for a local project folder
 /// @param requested true if the user's requirements list the package; false if it is only a build
 ///   tool
-/// @param cutoff build tools uploaded after this date were ignored; empty if the package needs no
-///   tools
+/// @param cutoff the `--exclude-newer` date for the build tools; empty if there are no tools
 /// @param undatedTools the build tools whose upload times are unknown
 /// @param requires `build-system.requires` plus the user's extra build requirements, verbatim
 /// @param dynamicRequires the additional requirements that the build backend reported, verbatim
-/// @param buildRequirements the exact version of every tool in the build environment
-/// @param settings asaman's build settings for this package, one per string
-/// @param pins what this package needs beyond the base toolchain with `--hermetic`, such as conda
-///   libraries
-/// @param installer the user's uv or pip settings at the time of locking. The build uses these, not
-///   the current ones
+/// @param buildRequirements the exact version of every build tool
+/// @param pins the extra inputs of a `--hermetic` build, such as conda libraries
+/// @param installer the user's uv or pip settings at the time of locking. Builds use these saved
+///   settings
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,

@@ -11,11 +11,11 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.WheelName;
 
-/// The content of a `*.build.toml` file: one [BuildLock] for each combination of Python version and
-/// platform. Only `--hermetic` allows more than one.
+/// The content of a `*.build.toml` file: one [BuildLock] per target (Python version and platform).
+/// Only `--hermetic` builds can have several targets.
 ///
-/// Order matters. A wheel such as `py3-none-any` is built only once, using the first compatible
-/// lock.
+/// The order of the list matters. If one wheel works on several targets, as `py3-none-any` does, it
+/// is built only for the first of those targets.
 public record MultiTargetBuildLock(List<BuildLock> locks) {
   /// The maximum number of Python versions in one lock. Each version is another interpreter to
   /// download.
@@ -56,11 +56,10 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
             .thenComparing(lock -> !lock.interpreter().canInstall(wheel)));
   }
 
-  /// Returns the lock for the Python version and platform that built `wheel`.
+  /// Returns the build lock for the Python version and platform that built the wheel.
   ///
-  /// The wheel's tags can be ambiguous: with `asaman build --python`, any Python may have built a
-  /// `py3-none-any` wheel. So the version in the wheel's build record (`*.build.json`) takes
-  /// precedence.
+  /// Tags such as `py3-none-any` do not reveal the Python version. It is therefore read from the
+  /// wheel's `.build.json` record if possible.
   public BuildLock bestMatch(WheelName wheel, Optional<BuildRecord> record) {
     BuildLock matchByTags = bestMatch(wheel);
     return record
@@ -72,8 +71,8 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
         .orElse(matchByTags);
   }
 
-  /// Returns the Python version that a wheel was built with. Reads it from the recorded toolchain
-  /// if possible, because only that field distinguishes the free-threaded `3.14t` from `3.14`.
+  /// Returns the Python version that a wheel was built with. Prefers the version in the toolchain
+  /// spec, because the interpreter's own version string lacks the free-threading suffix of `3.14t`.
   private static String recordedPython(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()

@@ -15,38 +15,39 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Selects which packages of a file such as `uv.lock` to use, and which of them to download instead
-/// of build.
+/// Selects which packages of a file such as `uv.lock` to use, and which of them to download as
+/// prebuilt wheels.
 ///
-/// @param selection the chosen extras and dependency groups
-/// @param onlyBinary the packages to download as wheels, in addition to `only-binary` in
-///   `[tool.asaman]`
+/// @param onlyBinary the packages to download, in addition to those in the project's `only-binary`
+///   setting
 /// @param createdBy the command that writes the build lock
-/// @param syncSettings the other options in `[tool.asaman.sync."FILE"]`, if that table exists
+/// @param syncSettings the user's settings for `asaman sync`, such as the output folder
 public record PackageSelection(
     GroupAndExtraSelection selection,
     Set<OnlyBinaryEntry> onlyBinary,
-    LockCreatedByField createdBy,
+    LockCreatorCommand createdBy,
     Optional<SyncSettings> syncSettings) {
   public static final PackageSelection DEFAULT =
       new PackageSelection(
           GroupAndExtraSelection.BUILD_DEFAULTS,
           Set.of(),
-          LockCreatedByField.LOCK,
+          LockCreatorCommand.LOCK,
           Optional.empty());
 
   private static final String ONLY_BINARY_PREFIX = "--only-binary=";
 
-  /// The lock options and output folder that the user configured in `[tool.asaman.sync."FILE"]`.
+  /// The settings of `asaman sync` for one file, such as `uv.lock`.
   ///
-  /// @param lockOptions the Python versions, platforms and build mode that the build lock must
-  ///   match
-  /// @param output the folder for built wheels. Builds must not take their inputs from it
+  /// @param lockOptions the options for creating the build lock, such as Python versions and
+  ///   platforms
+  /// @param output the folder for built wheels, which must not be used as a package source
   public record SyncSettings(LockOptions lockOptions, Path output) {}
 
-  /// Reads the extras, groups and `only-binary` packages chosen for `input`, such as `uv.lock`.
-  /// They normally come from `[tool.asaman.sync."uv.lock"]`. Older versions of `asaman sync` saved
-  /// them only in the build lock, so that is the fallback.
+  /// Reads which extras, groups and `only-binary` packages the user chose for a file such as
+  /// `uv.lock`.
+  ///
+  /// Looks in the `[tool.asaman.sync]` settings first. Falls back to the build lock, where older
+  /// versions of asaman saved this choice.
   public static PackageSelection readFor(Path input) {
     ProjectConfig settings =
         LockOptions.withLockedPythonOrder(UnixFileOwnership.readConfigBeside(input), input);
@@ -56,7 +57,7 @@ public record PackageSelection(
         .or(() ->
             Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
                 .filter(lockedSelection ->
-                    lockedSelection.createdBy == LockCreatedByField.EARLIER_SYNC))
+                    lockedSelection.createdBy == LockCreatorCommand.EARLIER_SYNC))
         .orElse(DEFAULT);
   }
 
@@ -64,7 +65,7 @@ public record PackageSelection(
     return new PackageSelection(
         table.selection(),
         table.onlyBinary(),
-        LockCreatedByField.SYNC,
+        LockCreatorCommand.SYNC,
         Optional.of(
             new SyncSettings(
                 LockOptions.of(table, settings), settings.forInput(table.input()).output())));
@@ -72,7 +73,7 @@ public record PackageSelection(
 
   /// Returns true if `asaman sync` manages the build lock.
   public boolean isSynced() {
-    return createdBy != LockCreatedByField.LOCK;
+    return createdBy != LockCreatorCommand.LOCK;
   }
 
   public PackageSelection with(
@@ -82,7 +83,7 @@ public record PackageSelection(
 
   /// Parses options such as `--extra=db` and `--only-binary=numpy`. This is the inverse of
   /// [#options].
-  static PackageSelection parse(List<String> options, LockCreatedByField createdBy) {
+  static PackageSelection parse(List<String> options, LockCreatorCommand createdBy) {
     return new PackageSelection(
         GroupAndExtraSelection.parse(
             options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
@@ -115,11 +116,11 @@ public record PackageSelection(
         .isPresent();
   }
 
-  /// Returns a copy that adds `only-binary` for each requirement that the given locks download
-  /// instead of build.
+  /// Returns a copy that marks a package as `only-binary` if a build lock pins a prebuilt wheel for
+  /// it.
   ///
-  /// If a package is downloaded on ARM but built on x86-64, for example, its `only-binary` entry
-  /// applies only to ARM.
+  /// If a package is prebuilt on ARM but built from source on x86-64, for example, it is marked
+  /// only for ARM.
   public PackageSelection withOnlyBinaryFrom(
       List<BuildLock> targets, List<RequirementLine> requirements) {
     Set<OnlyBinaryEntry> names = new TreeSet<>(onlyBinary);

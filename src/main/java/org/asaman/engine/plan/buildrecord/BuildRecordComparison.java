@@ -186,9 +186,10 @@ public final class BuildRecordComparison {
         .orElse(tool.version());
   }
 
-  /// Returns true if the lock allows the build tool wheel that the recorded build used. A
-  /// downloaded wheel must match a locked file name and hash. A wheel built from source has no
-  /// locked hash, so the lock only has to allow a source build.
+  /// Returns true if a build tool in the build record matches the build lock.
+  ///
+  /// A downloaded tool must have a locked file name and hash. A tool built from source has no
+  /// locked wheel hash, so it matches if the lock says to build it from source.
   private static boolean matchesLock(
       BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
     LockedBuildRequirement lockedTool = lock.requirement(pin.release());
@@ -235,9 +236,10 @@ public final class BuildRecordComparison {
         .isPresent();
   }
 
-  /// Compares the recorded build settings with the user's. Skips pip and uv settings that only
-  /// restrict tool versions, such as constraints. Those often come from a config file on the build
-  /// machine.
+  /// Compares the settings in the build record with the user's current settings.
+  ///
+  /// Ignores pip and uv settings that only restrict tool versions, such as constraints. They often
+  /// come from a config file that exists only on the build machine.
   private void compareSettings() {
     BuildRecord.BuildSystem buildSystem = recorded.buildSystem();
     PackageBuildConfig config = expected.effectiveConfig(recorded);
@@ -249,7 +251,7 @@ public final class BuildRecordComparison {
                     .map(InstallerBuildSettings.Kind::addsBuildInput)
                     .orElse(true))
             .toList(),
-        config.lockLinesWith(expected.installerSettings().addedBuildInputs()));
+        config.toBuildRecordLines(expected.installerSettings().addedBuildInputs()));
     compareMaps(
         "config setting",
         buildSystem.configSettings(),
@@ -264,8 +266,9 @@ public final class BuildRecordComparison {
     }
   }
 
-  /// Returns the recorded build options, such as `strip`, that contradict the user's settings. Lock
-  /// files do not pin these options, so any value is accepted if the user has not configured one.
+  /// Returns the options in the build record, such as `strip`, that differ from the user's
+  /// settings. Skips options that the user has not set, because lock files hold no expected value
+  /// for them either.
   List<Mismatch> findOverriddenSettings() {
     ProjectConfig config = expected.installer().config();
     BuildSettings.readEpoch(config)
@@ -300,8 +303,8 @@ public final class BuildRecordComparison {
   }
 
   private void compareEnvironment() {
-    // The expected variables contain the build folder, which is named after the sdist's version.
-    // The wheel may spell that version differently, such as `1.0.0` for `1.0`.
+    // Variables such as HOME contain the version as the sdist spells it. Prefer that spelling,
+    // because the wheel's may differ (`1.0.0` instead of `1.0`).
     Release release =
         new Release(
             expected.wheel().name(),
@@ -312,8 +315,9 @@ public final class BuildRecordComparison {
                         .getOrDefault("HOME", "")
                         .endsWith("-" + version + "/home"))
                 .orElse(expected.wheel().version()));
-    // A `--root` image adds its own environment variables, which are unknown here. Accept the
-    // recorded values. That is safe, because a rebuild reads them from the image instead.
+    // A container image (`--root`) defines its own environment variables. The image is not
+    // available here, so trust the values in the build record. Forged values do no harm, because a
+    // rebuild takes these variables from the real image.
     SortedMap<String, String> imageVariables =
         new TreeMap<>(recorded.root().isPresent() ? recorded.environment() : Map.of());
     SortedMap<String, String> variables =

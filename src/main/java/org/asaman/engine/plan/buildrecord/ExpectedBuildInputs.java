@@ -66,8 +66,9 @@ public record ExpectedBuildInputs(
             .filter(requirement ->
                 entry
                     .map(lockEntry -> lockEntry.matchesName(requirement))
-                    // This wheel's version is not in the lock. Match by name, unless the lock pins
-                    // the requirement to another version.
+                    // The build lock has no entry for this wheel. Accept a requirement with the
+                    // wheel's project name, unless a locked version already satisfies that
+                    // requirement.
                     .orElseGet(() ->
                         requirement.project().equals(Optional.of(wheel.name()))
                             && entries.stream()
@@ -88,8 +89,8 @@ public record ExpectedBuildInputs(
         installer);
   }
 
-  /// Returns the expected inputs for a wheel that no requirement lists. If it is a wheel of the
-  /// project in `folder`, they come from that project's lock file.
+  /// Returns the expected build inputs of a wheel that is not among the project's dependencies. If
+  /// it is the project's own wheel, the inputs are read from the build lock in `folder`.
   public static ExpectedBuildInputs forProjectFolder(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
     PinnedBuildInputsFile pinFile =
@@ -108,9 +109,11 @@ public record ExpectedBuildInputs(
         installer);
   }
 
-  /// Orders the candidates for a wheel that appears in several requirements files or for several
-  /// Pythons. Candidates with locked build tools come first. Ties go to the one closest to the
-  /// wheel's recorded inputs.
+  /// Returns a comparator for choosing which expected inputs to verify a wheel against. There can
+  /// be one set of inputs per requirements file and Python.
+  ///
+  /// Prefers inputs with locked build tools, and then those with the fewest differences from the
+  /// wheel's build record.
   public static Comparator<ExpectedBuildInputs> bestMatchFirst(Optional<BuildRecord> record) {
     return Comparator.comparing((ExpectedBuildInputs inputs) -> inputs.lockedPins().isEmpty())
         .thenComparing(inputs ->
@@ -119,8 +122,8 @@ public record ExpectedBuildInputs(
                 .orElse(0));
   }
 
-  /// Returns the recorded inputs that differ from the expected ones. An empty list is no proof: the
-  /// record could be forged, and only a rebuild detects that.
+  /// Returns the inputs in a build record that differ from the expected ones. A forged record can
+  /// pass this check, so only a rebuild proves how a wheel was built.
   public List<BuildRecordComparison.Mismatch> findMismatches(BuildRecord.Inputs recorded) {
     return new BuildRecordComparison(this, recorded).findMismatches();
   }
@@ -148,8 +151,8 @@ public record ExpectedBuildInputs(
                     : "run this in the project that it was built for"));
   }
 
-  /// Returns true if the wheel is built from the user's project folder, rather than being a
-  /// dependency. Only a project with locked build tools is recognized.
+  /// Returns true if the wheel is built from the user's own project, and that project has a build
+  /// lock.
   public boolean isLocalProject() {
     return line.isEmpty() && lockedPins.isPresent();
   }
@@ -160,13 +163,15 @@ public record ExpectedBuildInputs(
     return lockedPins.map(BuildPinSource.Locked::file).orElse(file);
   }
 
-  /// Returns true if the user's requirements or build lock list the wheel.
+  /// Returns true if the wheel's package appears in the user's requirements or in the build lock.
   public boolean isPinned() {
     return line.isPresent() || lockedPins.isPresent();
   }
 
-  /// Returns the user's settings for this package, merged over asaman's built-in defaults. The
-  /// defaults are versioned. The lock says which version applies; without a lock, `recorded` does.
+  /// Returns the user's settings for this package, merged over asaman's built-in defaults.
+  ///
+  /// There are several versions of the defaults. The version is taken from the build lock if there
+  /// is one, and otherwise from the wheel's build record.
   PackageBuildConfig effectiveConfig(BuildRecord.Inputs recorded) {
     PackageBuildConfig userConfig = installer.config().forDependency(wheel.release(), line);
     PackageBuildConfig config =
@@ -195,8 +200,8 @@ public record ExpectedBuildInputs(
             toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())));
   }
 
-  /// Returns the pip or uv settings: those saved in the lock file if the wheel is locked, and the
-  /// current ones otherwise.
+  /// Returns the pip or uv settings that the build lock saved for this package. If the package is
+  /// not locked, returns the user's current settings.
   InstallerBuildSettings installerSettings() {
     return lockedPins
         .map(pins -> pins.entry().installer())
@@ -209,8 +214,10 @@ public record ExpectedBuildInputs(
   }
 
   /// Returns the names of environment variables that enable optional C extensions, such as
-  /// `USE_CYTHON`. They come from the lock if there is one. Otherwise they come from `recorded`,
-  /// and the rebuild later checks them against the sdist.
+  /// `USE_CYTHON`.
+  ///
+  /// The names come from the build lock. Without one, they come from the wheel's untrusted build
+  /// record, so the rebuild later checks that the sdist uses them.
   List<String> extensionFlags(BuildRecord.Inputs recorded) {
     return lockedPins
         .map(pins -> pins.entry().pins().switches())

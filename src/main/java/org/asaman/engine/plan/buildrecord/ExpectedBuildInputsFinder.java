@@ -39,8 +39,7 @@ public final class ExpectedBuildInputsFinder {
   private final List<InputWithLock> inputs = new ArrayList<>();
   private final Lazy<InstallerConfig> installerConfig;
 
-  /// The requirements from a file such as `uv.lock`, paired with their locked build tools for one
-  /// Python.
+  /// The application's requirements for one Python, and the matching build lock if there is one.
   private record InputWithLock(ApplicableRequirements input, Optional<BuildLock> lock) {
     ExpectedBuildInputs expectedInputs(WheelName wheel) {
       return ExpectedBuildInputs.forDependency(
@@ -110,9 +109,8 @@ public final class ExpectedBuildInputsFinder {
                         .orElse(projectFolder.resolve(ProjectConfig.NONE.output()))));
   }
 
-  /// Returns true if the wheels in `folder` appear to be built by asaman, rather than downloaded.
-  /// Either they have `.build.json` files, or this is the output folder of a project with an asaman
-  /// lock file.
+  /// Returns true if asaman appears to have built the wheels in a folder. This is assumed if the
+  /// folder contains `.build.json` files, or is the output folder of a project with a build lock.
   public static boolean containsBuiltWheels(Path folder) {
     return hasBuildRecords(folder)
         || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty()

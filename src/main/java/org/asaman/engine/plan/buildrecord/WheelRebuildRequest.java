@@ -14,9 +14,10 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// A request to rebuild a wheel from the inputs in its `.build.json` file.
+/// A request to rebuild a wheel as described in its `.build.json` file.
 ///
-/// @param inputs the user's lock or requirements files, which supply the index options
+/// @param inputs the user's dependency files, such as `uv.lock` or `requirements.txt`. They
+///   determine which package indexes to use
 public record WheelRebuildRequest(
     WheelWithBuildRecord wheel,
     ExpectedBuildInputs expected,
@@ -47,8 +48,8 @@ public record WheelRebuildRequest(
         wheel, expected, request.withPython(python.executable()), inputs);
   }
 
-  /// Returns the best match among `pythons`. Prefers the locked minor version, then the same
-  /// free-threading mode, then the exact recorded version.
+  /// Returns the interpreter that is most similar to the one that built a wheel. The minor version
+  /// matters most, then free-threading, then the patch version.
   public static PythonInterpreter closestPython(
       List<PythonInterpreter> pythons, PythonVersionName lockedPython, String recordedVersion) {
     return Collections.min(

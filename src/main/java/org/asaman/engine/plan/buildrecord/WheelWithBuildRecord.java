@@ -224,8 +224,8 @@ public record WheelWithBuildRecord(
         repairSettings());
   }
 
-  /// Returns the auditwheel options (`--repair`, `--plat`, `--strip`) that were passed to the
-  /// original build. Hermetic builds run auditwheel by default, which does not count as `--repair`.
+  /// Returns the auditwheel options (`--repair`, `--plat`, `--strip`) of the original build. Omits
+  /// a plain `--repair` for hermetic builds, because they run auditwheel by default.
   public WheelRepairSettings repairSettings() {
     return record
         .inputs()
@@ -241,9 +241,11 @@ public record WheelWithBuildRecord(
         .orElse(WheelRepairSettings.NONE);
   }
 
-  /// Returns `SOURCE` if the rebuild must build its build tools from source. The lock must support
-  /// that, and the original build must have done so. Checking only the lock is not enough, because
-  /// the same lock also works with prebuilt tools.
+  /// Returns `SOURCE` if the wheel's build tools were built from source, so that the rebuild can do
+  /// the same.
+  ///
+  /// A build lock created with `--build-deps=source` also works with prebuilt tools. This method
+  /// therefore checks the wheel's build record as well.
   public BuildDepsMode buildDepsMode(ExpectedBuildInputs expected) {
     return expected
                 .lockedPins()
@@ -255,8 +257,8 @@ public record WheelWithBuildRecord(
         : BuildDepsMode.BINARY;
   }
 
-  /// Returns the command-line options of the original build, such as `--strip`, that appear in
-  /// neither the user's lock nor their settings.
+  /// Returns the options that the wheel was built with, such as `--strip`. Omits options that the
+  /// build lock or the user's settings already specify.
   public List<String> unpinnedOptions(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     Optional<String> platform = repairSettings().platform();

@@ -63,14 +63,14 @@ public record InstallerConfig(
         .findFirst();
   }
 
-  /// Returns true if a build tool must be built from its sdist, because `no-binary` lists it or the
-  /// user patches it. This holds for both newly resolved and locked tools.
+  /// Returns true if `no-binary` or the user's patches force a build tool to be built from its
+  /// sdist.
   ///
-  /// If the project also depends on the package at run time, its patches are meant for that
-  /// dependency and are ignored here.
+  /// Patches do not count if the tool is also a runtime dependency, because they are then meant for
+  /// the runtime copy.
   ///
-  /// @param fromSource whether `--build-deps=source` is set, in which case patches are applied
-  ///   anyway
+  /// @param fromSource true for `--build-deps=source`. That mode already applies patches, so only
+  ///   `no-binary` is checked
   public boolean needsSourceBuild(
       Release tool, InstallerBuildSettings settings, boolean fromSource) {
     return settings.isNoBinary(tool.name())
@@ -84,9 +84,10 @@ public record InstallerConfig(
     return List.of(globalSettings, settingsByPackage, nonIndexSources, warnings).toString();
   }
 
-  /// Returns a copy that also honors `[tool.uv.sources]` in a dependency's `pyproject.toml`.
-  /// Packages that the dependency takes from git, a URL or a path must not be fetched from an
-  /// index.
+  /// Returns a copy that includes the git, URL and path entries of `[tool.uv.sources]`. This
+  /// prevents those packages from being downloaded from an index.
+  ///
+  /// @param pyproject the `pyproject.toml` of a dependency
   public InstallerConfig withSourcesOf(TomlTableReader pyproject) {
     TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
     SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(nonIndexSources);
@@ -108,8 +109,10 @@ public record InstallerConfig(
         warnings);
   }
 
-  /// Returns a copy that also includes the git, URL and path dependencies of `other`. When one run
-  /// builds several projects, none of them may fetch those packages from an index.
+  /// Returns a copy with another project's git, URL and path dependencies added.
+  ///
+  /// This is for projects that are built together. If one takes `foo` from git, the others must not
+  /// download `foo` from an index.
   public InstallerConfig withSourcesOf(InstallerConfig other) {
     SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(other.nonIndexSources);
     mergedSources.putAll(nonIndexSources);

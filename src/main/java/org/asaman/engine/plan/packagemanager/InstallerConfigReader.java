@@ -58,10 +58,10 @@ public final class InstallerConfigReader {
   private final SortedMap<ProjectName, List<Setting>> settingsByPackage = new TreeMap<>();
   private final SortedMap<ProjectName, NonIndexSource> nonIndexSources = new TreeMap<>();
 
-  /// Creates a reader for the settings that apply to one input file.
+  /// Creates a reader for the pip or uv settings that apply to one input file.
   ///
-  /// @param input a lock, a requirements file, or the `pyproject.toml` of a project to build
-  /// @param requirements the requirements that `input` installs
+  /// @param input a file such as `uv.lock`, `requirements.txt` or `pyproject.toml`
+  /// @param requirements the requirements to install from that file
   public InstallerConfigReader(
       Path input,
       List<RequirementLine> requirements,
@@ -105,8 +105,8 @@ public final class InstallerConfigReader {
             new NonIndexSource(
                 input.toString(),
                 projectName.filter(name::equals).map(_ -> uvFiles.findProjectFolder()))));
-    // A lock can take a package from git on one platform and from an index on another. Allow the
-    // index if the current platform uses it.
+    // A package can come from git on one platform and from an index on another. Remove it from
+    // `nonIndexSources` if it comes from an index on the current platform.
     requirements.stream()
         .filter(line -> line.target() instanceof RequirementTarget.Named)
         .flatMap(line -> line.project().stream())
@@ -220,8 +220,8 @@ public final class InstallerConfigReader {
         .ifPresent(names -> addNoBinary(names, "UV_NO_BINARY_PACKAGE"));
     Optional<TomlTableReader> script = readScriptSettings();
     TomlTableReader projectTable = uvFiles.readInheritedSettings();
-    // Read the project's `exclude-newer` settings even if `UV_NO_CONFIG` is set, because
-    // verification always enforces them.
+    // `asaman verify` always enforces the project's `exclude-newer` dates, so read them even if
+    // `UV_NO_CONFIG` turns off uv's configuration files.
     uvTables(script, List.of(projectTable), includePipTables)
         .forEach(file -> projectCutoffs.addAll(readCutoffs(file)));
     List<TomlTableReader> files = uvTables(script, uvFiles.readAll(projectTable), includePipTables);

@@ -17,8 +17,7 @@ interface PackageManagerSettingsAdapter {
   /// The tool configurations from which asaman can read build settings.
   enum BuildSettingsKind {
     UV,
-    /// The settings of `uv pip`, in `[tool.uv.pip]`. An adapter that lists this constant must also
-    /// list [#UV].
+    /// The settings of `uv pip`, in `[tool.uv.pip]`. Takes effect only together with [#UV].
     UV_PIP,
     PIP
   }
@@ -34,7 +33,7 @@ interface PackageManagerSettingsAdapter {
     return false;
   }
 
-  /// Returns which tools' build settings this package manager honors. For example, Pipenv honors
+  /// Returns the kinds of build settings that this package manager uses. For example, Pipenv uses
   /// pip's settings.
   default Set<BuildSettingsKind> buildSettingsKinds() {
     return Set.of();

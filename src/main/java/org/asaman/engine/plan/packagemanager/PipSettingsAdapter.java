@@ -9,8 +9,8 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 
 /// Reads the settings for projects that install with pip or `uv pip`.
 ///
-/// Only the indexes of `uv pip` are read here. The indexes in `pip.conf` are read separately,
-/// because asaman uses them as the fallback for every package manager.
+/// This class does not read the index URLs in `pip.conf`. Those are loaded separately, because they
+/// are the fallback for every package manager.
 final class PipSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override

@@ -15,11 +15,11 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads uv's package indexes. In order of precedence, they come from environment variables and
-/// from the project, user and system settings.
+/// Reads which package indexes uv is configured to use. Environment variables take precedence,
+/// followed by the project, user and system settings.
 ///
 /// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
-/// @param script the inline `[tool.uv]` table, if the lock belongs to a script
+/// @param script the `[tool.uv]` table of a PEP 723 script; empty for a normal project
 public record UvIndexConfigReader(
     PackageManagerConfigReader settings,
     boolean includePipTables,
@@ -65,8 +65,8 @@ public record UvIndexConfigReader(
     Optional<ConfiguredPackageIndex> defaultIndex = Optional.empty();
     for (ConfiguredPackageIndex index : candidates) {
       if (index.name().isEmpty() || seenNames.add(index.name())) {
-        // `[tool.uv.sources]` can tie a package to an index for just one extra or group. Skip such
-        // entries for `uv sync`, because only uv.lock shows whether they apply.
+        // An entry in `[tool.uv.sources]` may apply to just one extra or group. If the project uses
+        // `uv sync`, ignore such entries: `uv.lock` already records which index uv chose.
         List<String> pinnedPackages =
             settings.findPinnedPackages(
                 sourceTables,

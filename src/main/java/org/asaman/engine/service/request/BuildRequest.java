@@ -148,8 +148,8 @@ public record BuildRequest(
         packages);
   }
 
-  /// Describes the offline bundle for messages, such as `in bundle.tar`. Returns empty if the run
-  /// may use the network.
+  /// Returns the phrase "in FILE" for use in messages, where FILE is the `--bundle` archive.
+  /// Returns empty without `--bundle`.
   public Optional<String> offlineSource() {
     return bundle.map(file -> "in " + file);
   }

@@ -12,12 +12,12 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// The build options that apply to every package of a run.
 ///
 /// @param epoch the value of `SOURCE_DATE_EPOCH`, in seconds
-/// @param cutoff ignores build tools published after this date; if empty, a date is chosen per
-///   package
+/// @param cutoff the `--exclude-newer` date for build requirements; if empty, asaman chooses a date
+///   for each package
 /// @param raw whether to keep each wheel exactly as the build backend wrote it
 /// @param isolation whether to use PEP 517 build isolation
-/// @param buildDeps whether build requirements are downloaded as wheels or built from source; the
-///   latter needs a build lock
+/// @param buildDeps whether to download build requirements as wheels or build them from source.
+///   Building them requires a build lock
 public record BuildSettings(
     long epoch,
     Path output,

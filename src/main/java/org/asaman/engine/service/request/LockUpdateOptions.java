@@ -13,15 +13,14 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The options for creating or updating a build lock. Anything left unspecified is kept from the
-/// existing lock.
+/// The options for creating or updating a build lock. Unspecified options keep their values from
+/// the existing lock.
 ///
-/// @param seeds build tools that may be downloaded as wheels to break a cycle, in which tools need
-///   each other to build
+/// @param seeds build tools that may be downloaded as wheels to break a dependency cycle
 /// @param allowBinary build tools that may be downloaded as wheels despite `--build-deps=source`
-/// @param upgrades the packages to resolve again, along with everything that depends on them
-/// @param bundledLibraries the native libraries inside each existing wheel. Upgrading a library
-///   rebuilds the wheels that contain it
+/// @param upgrades the packages to upgrade. Their dependents are resolved again too
+/// @param bundledLibraries finds the native libraries in existing wheels, so that a wheel is
+///   rebuilt when one of its libraries is upgraded
 public record LockUpdateOptions(
     Optional<BuildDepsMode> buildDeps,
     Set<ProjectName> seeds,

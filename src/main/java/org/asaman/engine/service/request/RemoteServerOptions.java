@@ -22,9 +22,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Selects and configures the remote execution server.
 ///
-/// The server URL comes from the command line, or else environment variables, or else the project's
-/// settings. Environment variables and project settings are never combined. Command-line options
-/// override both.
+/// The command line takes precedence over environment variables. The project's settings are used
+/// only if neither of them gives a server URL. A server from the project's settings never gets
+/// options or credentials from environment variables.
 ///
 /// @param executorUrls the values of `--remote`
 /// @param cacheUrl the value of `--remote-cache`
@@ -133,9 +133,10 @@ public record RemoteServerOptions(
     return List.of(createServer(url, executes, config, "from " + config.origin()));
   }
 
-  /// Rejects options that cannot work on a remote server. `--sandbox none` never works there.
-  /// `--repair` and `--no-isolation` need `--root`, because asaman cannot inspect what is installed
-  /// on the server.
+  /// Rejects options that cannot work on a remote server, such as `--sandbox none`.
+  ///
+  /// For `--repair` and `--no-isolation`, asaman must inspect the installed libraries and packages.
+  /// It cannot inspect the server, so the user must supply a root file system with `--root`.
   private static void requireRemoteCompatible(BuildRequest request, TargetSystem system) {
     boolean needsRepair = !request.settings().repair().isNone();
     throwUsageIf(
@@ -155,8 +156,9 @@ public record RemoteServerOptions(
         "name it with --remote");
   }
 
-  /// Rejects a server from a settings file if the environment holds credentials. An untrusted
-  /// project must not decide who receives the user's credentials.
+  /// Throws if environment variables hold credentials for a remote server. Call this when a
+  /// project's settings file chooses the server: an untrusted project must not decide who receives
+  /// the user's credentials.
   private void requireNoEnvironmentCredentials(RemoteExecutionConfig fileConfig) {
     String variableSuffix =
         !environment.headers().isEmpty()

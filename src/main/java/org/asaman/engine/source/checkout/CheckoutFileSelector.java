@@ -18,9 +18,8 @@ import org.asaman.formats.project.FolderListing;
 
 /// Selects which files and symlinks of a local project are copied into the build sandbox.
 ///
-/// @param outputFolder the folder for built wheels and sdists, which are not copied
-/// @param versionFromGit true if the project's version comes from git. `.egg-info` folders are then
-///   skipped, because they may hold a stale version.
+/// Skips the wheels and sdists in `outputFolder`. If the project's version comes from git, also
+/// skips `.egg-info` folders, which may hold a stale version.
 record CheckoutFileSelector(
     CheckoutSnapshot snapshot,
     Path project,
@@ -66,8 +65,8 @@ record CheckoutFileSelector(
   /// Returns true if `path` is inside the repository and no parent folder is a symlink. A malicious
   /// git index could otherwise make asaman read any file on the machine.
   ///
-  /// @param forRelease if true, a name mismatch such as `Data` on disk and `data` in git is an
-  ///   error instead of a warning
+  /// Also warns if a folder is spelled differently on disk and in git, such as `Data` and `data`.
+  /// If `forRelease` is true, throws instead of warning.
   private boolean isSafeTrackedPath(Path path, boolean forRelease) throws IOException {
     Path folder = path.resolveSibling("");
     if (!path.equals(path.normalize())

@@ -33,9 +33,10 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
   private static final Pattern CREDENTIALS_PATTERN =
       Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
 
-  /// Returns true if `folder` is a git directory that must be stripped of credentials before a
-  /// build sees it. That always applies to `.git`. A bare repository with another name may be test
-  /// data, so it stays intact unless it seems to contain credentials.
+  /// Returns true if credentials must be removed from a git directory before a build sees it.
+  ///
+  /// A `.git` folder is always filtered. Other git directories may be test data, so they are
+  /// filtered only if they seem to contain credentials.
   static boolean needsFiltering(Path folder) throws IOException {
     return folder.endsWith(".git")
         || (isGitDirectory(folder) && mayContainCredentials(folder, folder));

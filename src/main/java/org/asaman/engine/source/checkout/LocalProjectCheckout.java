@@ -22,8 +22,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PortablePath;
 
-/// The copy of a local project that its build backend gets. It includes the tracked files and git
-/// history of the enclosing repository.
+/// A copy of a local project, used as the input of a build. It includes the tracked files and
+/// history of the project's git repository.
 public final class LocalProjectCheckout {
   private final Path root;
   private final String subdirectory;
@@ -46,11 +46,11 @@ public final class LocalProjectCheckout {
     PROJECT_FOLDER_ONLY
   }
 
-  /// Copies a project and its enclosing git repository into the cache.
+  /// Copies a project and its enclosing git repository into the cache. Skips the wheels and sdists
+  /// in `outputFolder`.
   ///
-  /// @param outputFolder the folder for built wheels and sdists, which are not copied
-  /// @param detached if true, the build sees a detached `HEAD`. Otherwise setuptools-scm would
-  ///   record the branch name, and two clones of one commit could build differently.
+  /// @param detached true to give the copy a detached `HEAD`. This stops setuptools-scm from
+  ///   recording the branch name, which can differ between clones of the same commit
   public static LocalProjectCheckout read(
       Path folder,
       Path outputFolder,

@@ -59,9 +59,13 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
     return Files.readString(file, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1);
   }
 
-  /// Creates a fresh git index, so that git in the sandbox sees a clean work tree. The user's index
-  /// cannot be reused: it holds the sizes of the CRLF files, so the LF files would look modified.
-  /// Symlinks are marked as unchanged, because they may be replaced by copies.
+  /// Creates a fresh git index, so that git in the sandbox sees a clean work tree.
+  ///
+  /// Files are converted from CRLF to LF for the sandbox, which changes their sizes. With the
+  /// user's index, git would report them as modified.
+  ///
+  /// Symlinks are marked `--assume-unchanged`, because the sandbox may get copies of their targets
+  /// instead.
   byte[] createIndex(CacheStore store) throws IOException {
     try (ScratchFolder folder = store.createScratchFolder("index")) {
       GitRunner git =

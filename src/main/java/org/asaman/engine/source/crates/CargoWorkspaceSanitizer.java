@@ -21,7 +21,7 @@ record CargoWorkspaceSanitizer(CacheStore store) {
           "package project workspace features lib bin target patch replace dependencies"
               + " dev-dependencies dev_dependencies build-dependencies build_dependencies");
 
-  /// The manifest keys that point Cargo to folders with further manifests.
+  /// The `Cargo.toml` keys that hold the path of a workspace or of its members.
   private static final Set<String> WORKSPACE_PATH_KEYS =
       splitKeys("package.workspace project.workspace workspace.members workspace.default-members");
 
@@ -35,8 +35,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
 
   private static final String DEFAULT_REGISTRY = "crates-io";
 
-  /// Identifies Cargo's default registry: this is the SHA-256 of its `source` URL in a
-  /// `Cargo.lock`. Cargo writes the same URL even when it uses a mirror.
+  /// The SHA-256 of the crates.io URL as it appears in `Cargo.lock`. Cargo writes that URL even
+  /// when it downloads from a mirror.
   private static final String DEFAULT_SOURCE_SHA256 =
       "c19b7c6f923b580ac259164a89f2577984ad5ab09ee9d583b888f934adbbe8d0";
 
@@ -80,10 +80,11 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     }
   }
 
-  /// Removes the git URLs from a `Cargo.lock`, and leaves `# from git` markers for `fetch.py`.
+  /// Replaces the git URLs in a `Cargo.lock` with `# from git` markers, so that Cargo cannot
+  /// contact those servers.
   ///
-  /// Only the default registry's URL may remain. If there is another URL, or an escape sequence
-  /// that could hide one, returns an error message instead.
+  /// Returns an error message instead if a remaining URL is not the default registry's. Escape
+  /// sequences are an error too, because they could hide a URL.
   private static String sanitizeLock(String text) {
     String strippedText =
         text.replaceAll("(?m)^#.*", "")
@@ -120,7 +121,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     }
     int dependencyKeyIndex =
         switch (topLevelKey) {
-          // For example, "version" has index 4 in target.PLATFORM.dependencies.NAME.version.
+          // Count the keys that precede a dependency's field. For example, four keys precede
+          // `version` in `target.PLATFORM.dependencies.NAME.version`.
           case "target" -> 4;
           case "patch", "workspace" -> 3;
           default -> 2;
@@ -135,8 +137,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
         && !usesGitOrOtherRegistry(table);
   }
 
-  /// Throws if a path under `key` escapes the source tree. Cargo could find unsanitized manifests
-  /// outside it, such as those of downloaded crates.
+  /// Throws if a path in a `Cargo.toml` points outside the source tree. Such a path could lead
+  /// Cargo to a manifest that was never sanitized, such as that of a downloaded crate.
   private static void requireInsideSource(String key, TomlTableReader table, int depth) {
     if (table.stringOrStrings(key).stream().anyMatch(folder -> escapesSource(folder, depth))) {
       throw table.error(key, "'" + key + "' leads out of the source", "");
@@ -160,8 +162,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
 
   /// Returns true for a dependency from git or a custom registry.
   ///
-  /// The caller drops all keys of such a dependency, so that Cargo rejects it. If only the URL were
-  /// dropped, Cargo would download an unrelated crate of the same name.
+  /// The caller empties such a dependency's table in `Cargo.toml`, so that Cargo fails. Removing
+  /// only the URL would make Cargo download an unrelated crate of the same name from crates.io.
   private static boolean usesGitOrOtherRegistry(TomlTableReader dependency) {
     return dependency.has("git")
         || dependency.has("registry-index")

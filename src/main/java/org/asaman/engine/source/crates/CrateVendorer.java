@@ -34,11 +34,11 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Vendors a package's Rust crates, so that its build needs no network. Each crate is verified
 /// against its checksum in `Cargo.lock`.
 ///
-/// Cargo runs only if a crate is missing from the cache, or a `Cargo.lock` must be generated.
+/// Cargo runs only to download uncached crates or to generate a `Cargo.lock`.
 ///
 /// @param systemFingerprint identifies the system that Cargo runs on, for cache keys
-/// @param offlineLocation present only in offline mode. Error messages use this text to say where a
-///   missing crate was expected.
+/// @param offlineLocation where crates are stored in offline mode, for error messages; empty when
+///   online
 public record CrateVendorer(
     CacheStore store,
     Supplier<LocalActionExecutor> executor,
@@ -54,8 +54,8 @@ public record CrateVendorer(
   ///
   /// @param subject the package's name and version, for error messages
   /// @param displayName the sdist's file name, for error messages
-  /// @param generatedLocks the `Cargo.lock` files from an earlier run, by path. They are only for a
-  ///   package that ships none. Pass an empty map to generate new ones.
+  /// @param generatedLocks the `Cargo.lock` files to use if the sdist has none, by path. If the map
+  ///   is empty, new files are generated
   public record Request(
       String subject,
       String displayName,
@@ -120,9 +120,9 @@ public record CrateVendorer(
         generatedLocks);
   }
 
-  /// Validates the `Cargo.lock` files that asaman's lock file adds to a package. Each must be next
-  /// to a `Cargo.toml`, and the package must not ship its own. Otherwise a tampered lock file could
-  /// overwrite source files.
+  /// Checks the paths of the generated `Cargo.lock` files, so that a tampered build lock cannot
+  /// overwrite source files. Each path must be next to a `Cargo.toml`, and the source must not
+  /// already contain a `Cargo.lock`.
   private static void validateGeneratedLocks(Request request) {
     Set<String> allowedPaths =
         request.cargoFiles().manifests().stream()
@@ -159,9 +159,9 @@ public record CrateVendorer(
 
   /// Finds a `.crate` file in the cache by its checksum.
   ///
-  /// A checksum from asaman's lock file or a build record could be forged to select any cached
-  /// file. In that case, Cargo must have downloaded the file under this crate's name before.
-  /// Offline mode skips this check.
+  /// A tampered build lock or build record could give the checksum of an unrelated cached file. So
+  /// a checksum from those sources is accepted only if Cargo once downloaded that file for this
+  /// crate. Offline mode skips this check.
   private Optional<Digest> findCachedCrate(Request request, RegistryCrate crate) {
     return store
         .findBySha256(crate.sha256())

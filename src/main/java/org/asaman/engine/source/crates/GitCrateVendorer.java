@@ -28,11 +28,11 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Vendors crates from git repositories, so that Cargo can build them offline.
 ///
-/// A crate can inherit settings from its workspace, so the whole commit is copied to
-/// `crates/.COMMIT`. Cargo finds the crates through symlinks in `crates/.COMMIT/.asaman`.
+/// A crate can inherit settings from its Cargo workspace, so the whole repository is checked out
+/// into `crates/.<commit>`. Cargo finds the crates through symlinks in the `.asaman` subfolder.
 ///
-/// @param offlineLocation present only in offline mode. Error messages use this text to say where a
-///   missing crate was expected.
+/// @param offlineLocation the location to name in "not found" errors when offline; empty when
+///   online
 record GitCrateVendorer(
     CacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
   private static final int MAX_COMMITS = 50;

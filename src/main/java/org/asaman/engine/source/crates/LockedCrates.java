@@ -7,8 +7,8 @@ import java.util.TreeMap;
 /// The exact Rust crates that one Python package is built with, as saved in asaman's lock file or
 /// in a wheel's build record.
 ///
-/// @param generatedLocks if the package has no `Cargo.lock`, asaman generates them. This maps their
-///   paths to their text.
+/// @param generatedLocks the contents of the `Cargo.lock` files that asaman generated, by path;
+///   empty if the package ships its own
 public record LockedCrates(List<RegistryCrate> crates, SortedMap<String, String> generatedLocks) {
   /// The value for a package that uses no crates.
   public static final LockedCrates NONE = new LockedCrates(List.of(), new TreeMap<>());

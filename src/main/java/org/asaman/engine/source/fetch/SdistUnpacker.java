@@ -31,9 +31,8 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
 
   /// Returns an sdist's metadata from the cache, or unpacks the sdist on a cache miss.
   ///
-  /// Cache pruning may have deleted the unpacked files. A Rust package is then unpacked again now,
-  /// because its Cargo files are needed early. For other packages, [#inputDirectory] restores the
-  /// files just before the build.
+  /// For a Rust package, a cache hit also requires the unpacked files, because asaman reads the
+  /// Cargo files before the build.
   ///
   /// @param settingsFile the file that `config` came from, for error messages
   SdistMetadata loadMetadata(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
@@ -45,8 +44,9 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
         .orElseGet(() -> unpack(sdist, config, settingsFile));
   }
 
-  /// Returns true if the cache still has the sdist's metadata files, such as `pyproject.toml`.
-  /// Builds read a tar archive instead of these files, so cache pruning may delete them as unused.
+  /// Returns true if the cache still has the metadata files extracted from an sdist, such as
+  /// `pyproject.toml`. They may have been evicted as unused, because builds read only a tarball of
+  /// the whole sdist.
   private boolean hasMetadataFiles(Digest tree) {
     try {
       return new MerkleTreeStore(store)

@@ -327,8 +327,8 @@ public record SourceFetcher(
       ProjectConfig config,
       Optional<RequirementLine> line) {
     SdistMetadata metadata = unpacker().loadMetadata(file, PackageBuildConfig.NONE, "");
-    // Without PKG-INFO, the version comes from the sdist's file name. Take that name from the
-    // requirement's URL or path, because a tampered lock file could rename the sdist.
+    // Without PKG-INFO, the version comes from the sdist's file name. A tampered build lock could
+    // give a false file name, so prefer the name in the user's requirement.
     String fileName =
         line.filter(_ -> metadata.release().isEmpty())
             .flatMap(SourceFetcher::archiveName)
@@ -369,8 +369,8 @@ public record SourceFetcher(
         InstallerBuildSettings.NONE);
   }
 
-  /// Returns the sdist's name and version. Throws if PKG-INFO and the file name disagree with each
-  /// other, or with the expected `name` and `version`.
+  /// Returns the sdist's name and version. Throws if they are not the requested ones, or if
+  /// PKG-INFO contradicts the sdist's file name.
   private static Release identifyRelease(
       SdistFile file,
       List<Release> fileNameReleases,

@@ -118,9 +118,9 @@ public record SourcePackage(
         newInstaller);
   }
 
-  /// Returns what `pinFile` claims about this sdist, for [LockedDistributionVerifier] to validate:
-  /// its release, file name and hash. The download URL is included only if `pinFile` is a lock
-  /// file.
+  /// Returns this sdist's release, file name and hash, so that [LockedDistributionVerifier] can
+  /// check them against the index. If a build lock pinned the sdist, its download URL is included
+  /// too.
   public LockedDistributionVerifier.Pin toPin(
       PinnedBuildInputsFile pinFile, DistributionFile file) {
     return new LockedDistributionVerifier.Pin(

@@ -41,11 +41,10 @@ public record AmbiguousGitRevisionCheck(String name) {
     return name.matches(PSEUDO_REF_REGEX + "|" + COMMIT_HASH_REGEX + "|(refs|origin|upstream)/.*");
   }
 
-  /// Returns the competing meanings of an ambiguous name, such as `refs/tags/main` and
-  /// `refs/heads/main`. Returns an empty list if all meanings are the same commit.
+  /// Returns the refs and commits that the name could refer to, such as `refs/tags/main` and
+  /// `refs/heads/main`. Returns an empty list if they all point to the same commit.
   ///
-  /// A ref can conflict even if it is missing locally, such as a remote branch that was never
-  /// fetched.
+  /// The result can include a remote branch or a commit that was never fetched.
   public List<String> findConflicts(GitRunner git) {
     Set<String> refs = Set.copyOf(git.run("for-each-ref", "--format=%(refname)").lines().toList());
     List<String> remotes = listRemotes(git);
@@ -53,8 +52,8 @@ public record AmbiguousGitRevisionCheck(String name) {
     REF_PREFIXES.forEach(prefix -> candidates.add(prefix + name));
     candidates.add("refs/remotes/" + name + "/HEAD");
     if (refs.contains("refs/tags/" + name)) {
-      // A tag named `main` must also be compared with `origin/main`, because a CI checkout has no
-      // local `main` branch.
+      // A tag named `main` could be mistaken for the branch `main`. In a CI checkout that branch
+      // exists only as `origin/main`, so check the remote branches too.
       remotes.forEach(remote -> candidates.add("refs/remotes/" + remote + "/" + name));
     }
     Map<String, Optional<String>> commitsByMeaning = new LinkedHashMap<>();

@@ -107,8 +107,8 @@ public final class CachedGitClone implements AutoCloseable {
     return historyFor(commit).formatCommit(commit, format);
   }
 
-  /// Returns true if `commit` is `descendant` or one of its ancestors. Returns false if the remote
-  /// has too little history to tell.
+  /// Returns true if the first commit is an ancestor of the second, or if both are the same commit.
+  /// Returns false if the remote repository is too shallow to tell.
   public boolean isAncestor(String commit, String descendant) {
     return historyFor(descendant).isAncestor(commit, descendant);
   }
@@ -214,7 +214,7 @@ public final class CachedGitClone implements AutoCloseable {
     return urls;
   }
 
-  /// Returns the clone of a submodule's repository. Closing this clone also closes the submodule's.
+  /// Returns the clone of a submodule. It is closed automatically when the parent clone is closed.
   CachedGitClone openSubmodule(GitRemote submoduleRemote) {
     return submodules.computeIfAbsent(
         submoduleRemote, _ -> new CachedGitClone(cache, submoduleRemote, /* isSubmodule= */ true));

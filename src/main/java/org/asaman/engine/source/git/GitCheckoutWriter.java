@@ -135,7 +135,8 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
             : "[core]\nrepositoryformatversion = 1\n[extensions]\nobjectformat = sha256\n";
     writeGitFile("config", formatConfig + "[submodule]\nactive = .\n");
     writeGitFile("refs/locked", commit.id() + "\n");
-    // Override the user's git config where it would change the bytes of the index file.
+    // Set these options explicitly, so that `.git/index` has the same bytes regardless of the
+    // user's git config.
     new GitRunner(target, repository.cache().environment(), repository.cache().timeout(), 1 << 20)
         .withConfig(
             List.of(

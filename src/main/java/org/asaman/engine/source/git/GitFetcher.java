@@ -69,8 +69,8 @@ final class GitFetcher {
     return missingIds;
   }
 
-  /// Fetches commits and their recent ancestors. Uses `--depth` only if the clone is still empty,
-  /// because it would otherwise truncate history that was already fetched.
+  /// Fetches commits and their recent ancestors. Only the first fetch into a clone uses `--depth`.
+  /// On a later fetch, that option would truncate the existing history.
   void fetchRecentHistory(Collection<String> ids) {
     withFetchLock(() -> {
       if (git.run("for-each-ref", "--count=1").isEmpty()) {
@@ -108,11 +108,10 @@ final class GitFetcher {
     }
   }
 
-  /// Fetches objects without first telling the server what the clone already has. Skipping that
-  /// negotiation reduces the fetch to one HTTP request.
+  /// Fetches objects in one HTTP request, by skipping the step that tells the server what the clone
+  /// already has. To fetch commits with this method, the clone must be empty.
   ///
-  /// @param depth the `--depth` for commits, or 0 to fetch blobs and trees. Commits may only be
-  ///   fetched this way into an empty clone.
+  /// @param depth the value of `--depth` when fetching commits; 0 when fetching blobs or trees
   private void fetchWithoutNegotiation(Collection<String> ids, int depth) {
     if (!ids.isEmpty()) {
       executeWithSizeLimit(remoteGit ->

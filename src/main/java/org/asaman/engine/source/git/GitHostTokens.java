@@ -50,8 +50,8 @@ final class GitHostTokens {
     addAuthorizationHeader(environment, server, "Basic " + encodedCredentials);
   }
 
-  /// Adds variables to `environment` that make git send the server's token to its REST API at
-  /// `apiUrl`.
+  /// Configures git, through `environment`, to send an `Authorization: Bearer` header with requests
+  /// to `apiUrl`. The header contains the user's token for `server`.
   void addBearerAuth(Map<String, String> environment, String server, String apiUrl) {
     addAuthorizationHeader(
         environment,

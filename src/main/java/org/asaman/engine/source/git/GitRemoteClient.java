@@ -56,13 +56,14 @@ final class GitRemoteClient implements AutoCloseable {
   private boolean tokenForbidden;
   private @Nullable GitHttpSession session;
 
-  /// The URL and environment of the current session. If either changes, a new session is opened.
+  /// The URL and environment variables that `session` was opened with. If they change, the HTTP
+  /// session is reopened.
   private List<Object> sessionKey = List.of();
 
-  /// Creates a client, without any network access.
+  /// Creates a client, without contacting the server.
   ///
   /// @param allowPrivate whether the user's token may be used to read a private repository. If
-  ///   false, the token is sent only once the repository is known to be public
+  ///   false, the token is used only for repositories known to be public, to avoid rate limits
   /// @param git supplies the working directory and environment for git commands
   GitRemoteClient(GitCloneCache cache, GitRemote remote, boolean allowPrivate, GitRunner git) {
     this.cache = cache;
@@ -200,11 +201,11 @@ final class GitRemoteClient implements AutoCloseable {
     }
   }
 
-  /// Returns true if a rejected anonymous request may be retried with the user's token. Throws if
-  /// the repository is private or missing.
+  /// Returns true if a rate-limited request may be retried with the user's token. This is allowed
+  /// only for public repositories.
   ///
-  /// GitHub sends 401 both for private repositories and when rate-limiting. This method makes an
-  /// extra request to tell the two apart.
+  /// GitHub's status 401 can mean either "rate-limited" or "private repository". This method makes
+  /// an extra request to find out, and throws if the repository is private or missing.
   private boolean canRetryWithToken(GitServerResponse response) {
     boolean unauthorized = response.kind() == Kind.UNAUTHORIZED;
     if (!unauthorized && !hasToken()) {
@@ -362,9 +363,10 @@ final class GitRemoteClient implements AutoCloseable {
             .runAllowingFailure(remote, "", "ls-remote", REMOTE_NAME));
   }
 
-  /// Follows an HTTP redirect if it leads to an allowed host or stays on the same server. The
-  /// latter keeps the user's own mirrors working. Git's built-in redirect handling is disabled,
-  /// because git would follow redirects to any host.
+  /// Follows an HTTP redirect to an allowed host. Redirects within the same server are followed
+  /// too, so that private mirrors work.
+  ///
+  /// Git's own redirect handling is disabled, because git would follow redirects to any host.
   private void followRedirect(GitServerResponse response, String suffix) {
     if (++redirectCount > MAX_REDIRECTS) {
       throw toException(response);
@@ -398,8 +400,8 @@ final class GitRemoteClient implements AutoCloseable {
               + ", which is not on a known code host",
           "");
     }
-    // Add an `insteadOf` rule that maps the server to itself. This stops the user's own rules from
-    // rewriting the redirected URL a second time.
+    // The user's git config may rewrite URLs with `insteadOf` rules. Override them with a rule that
+    // changes nothing, so that git uses the redirect target as is.
     rewriteConfig = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
     effectiveUrl = null;
   }

@@ -52,8 +52,8 @@ public record GitRunner(
   /// Limits git's concurrent subprocesses. A normal fetch uses about five.
   private static final int MAX_PROCESSES = 24;
 
-  /// The git subcommands that may be run. None of them runs clean or smudge filters unless an
-  /// option requests it.
+  /// The git subcommands that asaman may run. By default, none of them triggers git's clean or
+  /// smudge filters, which can execute arbitrary programs.
   private static final Set<String> ALLOWED_COMMANDS =
       Set.of(
           "cat-file",

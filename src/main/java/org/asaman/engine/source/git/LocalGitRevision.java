@@ -66,9 +66,10 @@ public record LocalGitRevision(GitRunner git, String commit) {
             .orElseThrow(() -> unknownRevisionError(git, baseRevision)));
   }
 
-  /// Returns true if the file at a relative path may have been committed to git. For `a/b/c.txt`,
-  /// checks only whether git tracks anything at `a`. This also catches files behind a committed
-  /// symlink or inside a submodule.
+  /// Returns true if the file at a relative path may have been committed to git.
+  ///
+  /// Only the first path segment is looked up, such as `a` in `a/b/c.txt`. Git would not list the
+  /// full path if `a` or `b` were a symlink or a submodule.
   public static boolean mayBeCommitted(Path path, Map<String, String> environment) {
     Path folder = Path.of("").toAbsolutePath();
     try {
@@ -87,8 +88,9 @@ public record LocalGitRevision(GitRunner git, String commit) {
         .filter(commit -> commit.matches("\\p{XDigit}+"));
   }
 
-  /// Returns the path that a since-moved file had in this commit, using git's rename detection. The
-  /// file must have kept its name, except that one `.txt` name may change to another.
+  /// Returns the path that a file had in this commit, even if the file was moved later.
+  ///
+  /// Follows moves between folders. Follows a change of file name only if both names end in `.txt`.
   ///
   /// @param currentPath the file's path relative to the repository root
   public String findPathBeforeRename(Path currentPath) {

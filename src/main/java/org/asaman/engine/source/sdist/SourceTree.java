@@ -10,7 +10,7 @@ import org.asaman.formats.digest.Digest;
 /// The files of an sdist, sorted by their path relative to its top-level folder. File contents are
 /// referenced by their digest in the cache.
 public record SourceTree(SortedMap<String, Entry> entries) {
-  /// Matches the Linux limit on symlinks followed while resolving one path.
+  /// The maximum number of symlinks to follow in one path. Linux has the same limit.
   private static final int MAX_SYMLINK_HOPS = 40;
 
   /// A file, symlink or folder in the tree. Parent folders are implied and need no entry.
@@ -45,10 +45,11 @@ public record SourceTree(SortedMap<String, Entry> entries) {
     return Optional.empty();
   }
 
-  /// Replaces the first symlink in `path` with its target, or returns empty if there is none.
+  /// Replaces the first symlink in `path` with its target. Returns empty if the path has no
+  /// symlink.
   ///
-  /// A `..` simply drops the previous segment, which cannot be another symlink. This holds because
-  /// targets contain `..` only at the start, as in `../../a`.
+  /// Resolving `..` textually would be wrong for a target such as `link/../a`. That cannot happen,
+  /// because targets may contain `..` only at the start.
   private Optional<String> resolveFirstSymlink(String path) {
     Deque<String> segments = new ArrayDeque<>();
     for (String name : path.split("/")) {

@@ -34,9 +34,9 @@ final class CondaFileLocator {
     this.digestCache = new FileDigestCache(store, "conda packages");
   }
 
-  /// Returns a cache for folders of conda files, such as unpacked packages or root file systems.
+  /// Returns the part of asaman's cache that holds extracted conda files.
   ///
-  /// @param cacheSubfolder their parent folder in asaman's cache: `trees` or `roots`
+  /// @param cacheSubfolder `trees` for unpacked packages, or `roots` for root file systems
   ExtractedDirectoryCache directoryCache(String cacheSubfolder) {
     return new ExtractedDirectoryCache(store, cacheSubfolder, digestCache);
   }
@@ -45,9 +45,10 @@ final class CondaFileLocator {
     return digestCache.digest(file, UnixFileStat.of(file));
   }
 
-  /// Records where each file of an unpacked package is, so that it can be found by its hash.
+  /// Remembers the paths of an unpacked conda package's files, so that they can be looked up by
+  /// hash.
   ///
-  /// @param verified true if this run has already checked the files in `folder` against `tree`
+  /// @param verified true if this run has already checked the hashes of the files in `folder`
   void addPackage(Digest tree, Path folder, boolean verified) {
     new MerkleTreeStore(store)
         .forEachFile(

@@ -27,11 +27,11 @@ import org.asaman.formats.requirements.PortablePath;
 
 /// Unpacks each conda package into its own cache folder, which all toolchains share.
 ///
-/// File hashes end up in the cache keys of builds, so this class computes them. It does not trust a
-/// package's manifest, because a malicious package could claim the hashes of another.
+/// Hashes every unpacked file for use in build cache keys. The hashes in a package's manifest are
+/// ignored, because a malicious package could fake them.
 ///
-/// @param forRootfs true to prepare the packages for `/usr` in a sandbox's root file system; false
-///   to prepare them as compilers for an existing system
+/// @param forRootfs true if the packages will form the sandbox's root file system; false if they
+///   only add compilers to an existing system
 record CondaPackageCache(
     CacheStore store, PyRattlerClient client, CondaFileLocator fileLocator, boolean forRootfs) {
   /// Matches files that builds do not need: metadata, manuals, locales and compilers for other
@@ -40,8 +40,8 @@ record CondaPackageCache(
       Pattern.compile(
           "(info|share|etc|man)/.*|.*/sysroot/usr/(share|lib64/(locale|gconv))/.*|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
 
-  /// Matches the files to omit from a sandbox's root file system. Unlike [#UNUSED_FILES], it does
-  /// not match program data, the C.UTF-8 locale, licences or package file lists.
+  /// Matches the files to omit from a sandbox's root file system, such as manuals and translations.
+  /// Program data, the C.UTF-8 locale, licences and package file lists are kept.
   private static final Pattern UNUSED_ROOTFS_FILES =
       Pattern.compile(
           "info/(?!licenses/|LICENSE\\.txt|index\\.json|files$|paths\\.json).*|(man|share/(doc|gtk-doc|info|locale|man))/.*|.*/sysroot/usr/(share/.*|lib64/locale/locale-archive.*)|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
@@ -99,8 +99,8 @@ record CondaPackageCache(
           cachedFolder.isPresent()
               ? cachedFolder.get()
               : store.commitFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
-      // Another process may have cached the package first, leaving `unpackedFolder` unmoved. Its
-      // copy is then used, and counts as unverified.
+      // If the commit left `unpackedFolder` in place, another process cached the package first. We
+      // have not checked that process's files, so register them as unverified.
       fileLocator.addPackage(
           tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
       store.putValue(cacheKey(pkg), tree);
@@ -110,7 +110,8 @@ record CondaPackageCache(
     }
   }
 
-  /// Deletes unused files from an unpacked package, patches the rest, and returns the tree digest.
+  /// Deletes unused files from an unpacked conda package, and fixes hard-coded install paths in the
+  /// remaining files. Returns the digest of the resulting folder.
   private Digest prepareFiles(Path folder) throws IOException {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
     CondaPrefixRelocator relocator =
@@ -173,8 +174,8 @@ record CondaPackageCache(
   /// Makes Python load a `.pyc` file without checking the timestamp of its `.py` file (PEP 552).
   /// Timestamps in the cache are arbitrary, so that check would fail.
   ///
-  /// @param isStale true if the `.py` file gets patched. The `.pyc` file is then emptied, so that
-  ///   Python ignores it
+  /// If the bytecode is stale because asaman patches the `.py` file, empties the `.pyc` file
+  /// instead. Python ignores an empty `.pyc` file.
   private static void disableTimestampCheck(Path bytecode, boolean isStale) throws IOException {
     byte[] content = isStale ? new byte[0] : Files.readAllBytes(requirePatchableSize(bytecode));
     if (content.length > 4) {

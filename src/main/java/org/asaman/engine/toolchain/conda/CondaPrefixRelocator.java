@@ -26,14 +26,15 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
   private static final String PREFIX = "/usr";
   private static final long MAX_MANIFEST_BYTES = 64L << 20;
 
-  /// The placeholder used by old packages that do not declare one.
+  /// The dummy installation path that old conda packages embed in their files. Newer packages
+  /// declare their dummy path in their metadata.
   private static final String DEFAULT_PLACEHOLDER = "/opt/anaconda1anaconda2anaconda3";
 
-  /// Maps conda paths in binaries to system paths, such as `PREFIX/etc` to `/etc`. The first match
-  /// wins.
+  /// Replacements for the paths that are hard-coded in conda binaries. For example, `<conda
+  /// prefix>/etc` becomes `/etc`. The first match wins.
   ///
-  /// A library that is bundled into a wheel reads these paths on the user's machine. They should
-  /// therefore be standard locations that only root can write to.
+  /// A library bundled into a wheel will read the new paths wherever the wheel is installed. For
+  /// safety, use standard locations that only root can write to.
   private static final List<Map.Entry<String, String>> BINARY_PATH_MAPPINGS =
       List.of(
           Map.entry("/ssl/certs", "/etc/ssl/certs"),
@@ -41,8 +42,8 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
           Map.entry("/ssl/cacert.pem", "/etc/ssl/certs/ca-certificates.crt"),
           Map.entry("/etc", "/etc"),
           Map.entry("/var", "/var"),
-          // `portable.py` copies these plug-ins into the wheel, next to the library that loads
-          // them. The dynamic loader expands $ORIGIN to that folder.
+          // OpenSSL and MariaDB plug-ins are bundled in the wheel, next to the library that loads
+          // them. The dynamic loader expands $ORIGIN to that library's folder.
           Map.entry("/lib/ossl-modules", "$ORIGIN/ossl-modules"),
           Map.entry("/lib/mariadb/plugin", "$ORIGIN/plugin"));
 
@@ -118,7 +119,8 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
         .getBytes(ISO_8859_1);
   }
 
-  /// Replaces the placeholder in C strings, and pads each with NUL bytes to its original length.
+  /// Replaces conda's placeholder install path with `/usr` in a binary file. Each changed C string
+  /// is padded with NUL bytes to keep its original length.
   private static String replaceInBinary(String content, String placeholder) {
     return Pattern.compile(Pattern.quote(placeholder) + "[^\0]*+")
         .matcher(content)

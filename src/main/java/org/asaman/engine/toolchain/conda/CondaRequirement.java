@@ -12,8 +12,7 @@ import org.asaman.formats.config.PackageBuildConfig;
 ///
 /// @param requirement a conda match spec, such as `libsqlite >=3.50`
 public record CondaRequirement(Kind kind, String requirement) {
-  /// The origin of a requirement, which decides how the solver treats it. For example, the solver
-  /// may drop an auto-detected library, and adds a `-devel` header package for every library.
+  /// Says why a conda package is required. The dependency solver treats each kind differently.
   public enum Kind {
     /// A base package that every build gets, such as Python.
     SHARED,
@@ -24,7 +23,8 @@ public record CondaRequirement(Kind kind, String requirement) {
     /// An auto-detected library. If no version fits, the solver drops the version constraint or the
     /// whole requirement.
     FOUND,
-    /// An extra version constraint on an already selected package. Ignored if no version fits.
+    /// A preferred version range for a package that is installed anyway. The solver ignores the
+    /// range if it cannot be satisfied.
     BOUND,
     /// Guessed package names, such as `libfoo|foo`. The solver takes the first one that is
     /// available and is not a Python package.
@@ -41,14 +41,16 @@ public record CondaRequirement(Kind kind, String requirement) {
         .map(PackageBuildConfig::libraryName);
   }
 
-  /// Returns what to request from the solver for `platform`. For example, a cross-build requests
-  /// `cmake` only for the build machine, and `libffi` only for the target.
+  /// Adapts this requirement to a platform, or returns nothing if it is not needed there. For
+  /// example, a cross-build needs `cmake` only on the build platform, and `libffi` only on the
+  /// target platform.
   Stream<CondaRequirement> forPlatform(
       LinuxTargetPlatform platform, PlatformBuildStrategy strategy) {
     return strategy.translateRequirement(platform, requirement, isTool()).map(kind::of);
   }
 
-  /// Returns [#names] plus, for a library, the names of its `-devel` header packages.
+  /// Returns the conda package names for this requirement. For a library such as `libxml2`, also
+  /// returns its header package, `libxml2-devel`.
   public Stream<String> namesWithHeaders() {
     return names().flatMap(name -> isTool() ? Stream.of(name) : Stream.of(name, name + "-devel"));
   }

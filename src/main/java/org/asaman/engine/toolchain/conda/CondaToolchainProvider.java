@@ -61,8 +61,9 @@ public final class CondaToolchainProvider {
 
   /// Creates a provider, or throws if this machine is not x86-64 Linux.
   ///
-  /// @param offlineSource present in an offline run; names the output of `asaman bundle` in errors
-  /// @param cutoff the date from `--exclude-newer` or a cooldown; newer packages are excluded
+  /// @param offlineSource the name of the offline bundle, for error messages. Empty when running
+  ///   online
+  /// @param cutoff packages published after this date are excluded
   public CondaToolchainProvider(
       CacheStore store,
       PyRattlerClient client,
@@ -369,8 +370,8 @@ public final class CondaToolchainProvider {
 
   /// Returns the pinned packages that nothing requires, directly or transitively.
   ///
-  /// A dependency counts if any version of a needed package declares it. This is lenient on
-  /// purpose: conda-forge edits the dependencies of packages after publishing them.
+  /// The search follows the dependencies of every version of a package, not only the pinned
+  /// version. The reason is that conda-forge can edit a version's dependencies after it was pinned.
   public List<CondaPackage> findUnneeded(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
@@ -425,8 +426,8 @@ public final class CondaToolchainProvider {
     return List.copyOf(recentPackages);
   }
 
-  /// Runs [LibraryVersionCheck] on the toolchain for each requirement, and returns its error
-  /// messages. Downloads the packages unless the result is cached.
+  /// Checks that the toolchain's libraries have the required versions, and returns an error message
+  /// for each mismatch. Downloads the conda packages unless the result is cached.
   public List<String> findViolations(
       PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
     Digest key =
@@ -597,10 +598,11 @@ public final class CondaToolchainProvider {
     return offlineSource.isPresent() ? "a bundle" : client.redactedLocation();
   }
 
-  /// Runs a py-rattler task, or reuses its cached output. Output is cached only if `parser` accepts
-  /// it.
+  /// Runs a query with the conda client py-rattler, and parses the output. Output that parses
+  /// successfully is cached.
   ///
-  /// @param cacheDate today's date to make the cache entry expire daily, or empty for no expiry
+  /// @param cacheDate part of the cache key. Pass today's date to cache the output for today only,
+  ///   or an empty string to cache it indefinitely
   private <T> T query(
       PyRattlerClient.Task task,
       List<String> arguments,

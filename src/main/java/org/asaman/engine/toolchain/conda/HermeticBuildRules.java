@@ -17,21 +17,23 @@ import org.asaman.formats.resource.ClasspathResources;
 /// Never change a released revision. Lock files refer to it by number, and must keep producing
 /// identical wheels.
 public enum HermeticBuildRules {
-  /// Revision 1, used by lock files in format 1.0 and by non-hermetic builds.
+  /// The original rules, used by build locks in format 1.0. Also the default when a build is not
+  /// hermetic.
   FIRST,
   /// Revision 2 adds:
   /// - default settings for well-known packages
   /// - compiler hardening and a fixed target CPU
   /// - pinned Meson subprojects
   /// - normalized wheel names
-  /// - licences and extra files in wheels (see `shipping.py`)
+  /// - license files for the libraries bundled in a wheel
+  /// - the `include` setting, which adds files to a wheel
   SECOND("defaults.toml"),
-  /// Revision 3 adds:
+  /// Revision 3 of the build rules adds:
   /// - default settings for more packages
   /// - `-O3` for extension modules
-  /// - zlib-ng and 64-bit OpenBLAS under their usual file names
-  /// - a preference for libraries that do not need the large ICU library
-  /// - the variables in [#environmentVariables]
+  /// - file name aliases, so that builds find zlib-ng and 64-bit OpenBLAS
+  /// - a preference for conda packages that do not depend on the large ICU library
+  /// - more environment variables for builds
   THIRD("defaults.toml", "defaults-3.toml");
 
   public static final HermeticBuildRules NEWEST = THIRD;
@@ -66,13 +68,13 @@ public enum HermeticBuildRules {
                     + "; upgrade asaman"));
   }
 
-  /// Returns true if toolchain specs spell out this revision, as in `python=3.13,rules=2`. Revision
-  /// 1 is the default and is omitted.
+  /// Returns true if a toolchain string must include the version of these rules, like `rules=2` in
+  /// `python=3.13,rules=2`. Version 1 is the default and is omitted.
   public boolean isExplicitInSpec() {
     return this != FIRST;
   }
 
-  /// Returns true if one lock file can cover several Python versions and platforms (format 2.0).
+  /// Returns true if one build lock can cover several Python versions and platforms.
   public boolean supportsMultiTargetLock() {
     return this != FIRST;
   }
@@ -82,8 +84,8 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if the auditwheel step also runs `shipping.py`. That script adds licences to the
-  /// wheel, and applies the `include` and `system-libraries` settings.
+  /// Returns true if repairing a wheel also adds license files to it, and applies the `include` and
+  /// `system-libraries` settings.
   public boolean bundlesExtraFiles() {
     return this != FIRST;
   }
@@ -96,20 +98,20 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if the build fails when the built wheel cannot be imported. Otherwise asaman only
-  /// warns.
+  /// Returns true if a failure to import the built wheel is an error rather than a warning.
   public boolean requiresLoadTest() {
     return this != FIRST;
   }
 
-  /// Returns true if a lock file may pin a library under the name that the project declares. Later
-  /// revisions accept only the replacement packages listed in `needs.tsv`.
+  /// Returns true if the build lock may pin a library that asaman would normally replace with
+  /// another conda package. The resource `needs.tsv` lists these replacements.
   public boolean allowsUnmappedLibraries() {
     return this == FIRST;
   }
 
-  /// Returns true if extension modules are compiled with `-O3`, as in the manylinux images. Such
-  /// revisions also provide zlib-ng and 64-bit OpenBLAS under their usual file names.
+  /// Returns true if extension modules are compiled with `-O3`, as in the manylinux images. If so,
+  /// builds also get the optimized libraries zlib-ng and 64-bit OpenBLAS under their usual file
+  /// names.
   boolean optimizesExtensions() {
     return compareTo(THIRD) >= 0;
   }
@@ -120,7 +122,7 @@ public enum HermeticBuildRules {
     return compareTo(THIRD) >= 0;
   }
 
-  /// Returns the environment variables that this revision sets in every build for `platform`.
+  /// Returns the environment variables to set in every hermetic build for `platform`.
   Map<String, String> environmentVariables(LinuxTargetPlatform platform) {
     Map<String, String> variables = new HashMap<>();
     if (compareTo(THIRD) >= 0) {

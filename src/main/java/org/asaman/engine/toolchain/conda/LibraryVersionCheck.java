@@ -36,8 +36,8 @@ final class LibraryVersionCheck {
   private static final Pattern LIBRARY_PATTERN =
       Pattern.compile("(lib/lib[^/]+?)\\.(?:a|so(?:\\.[0-9.]+)?)");
 
-  /// Matches the names of compiler and glibc packages. They may ship their own copies of files such
-  /// as `iconv.h` or `libgomp.so`, which does not count as shadowing.
+  /// Matches the names of compiler and glibc packages. These packages are allowed to ship their own
+  /// copy of another library's file, such as `iconv.h` or `libgomp.so`.
   private static final Pattern COMPILER_PACKAGE_PATTERN = Pattern.compile(".*_linux-.*");
 
   private final MerkleTreeStore treeStore;
@@ -68,13 +68,14 @@ final class LibraryVersionCheck {
     this.satisfies = satisfies;
   }
 
-  /// Returns a message for each pinned package that violates the requirement. The result is empty
-  /// if the required package is not pinned at all.
+  /// Checks the pinned conda packages against a requirement such as `libxml2 >=2.14`, and returns a
+  /// message for each violation. A library that is missing entirely is not reported.
   Stream<String> findViolations(CondaRequirement requirement) {
     Set<CondaPackage> subpackages =
         findSubpackages(PackageBuildConfig.libraryName(requirement.requirement()));
-    // Test only the first subpackage of each version. The constraint may include a conda build
-    // string, which the other subpackages would not match.
+    // Conda splits a library into subpackages, such as `libxml2` and `libxml2-devel`. If they have
+    // the same version, check only the first. The requirement may include a build string, and each
+    // subpackage has a different one.
     Set<Optional<String>> versions = new HashSet<>();
     List<String> violations = new ArrayList<>();
     for (CondaPackage subpackage : subpackages) {
@@ -108,10 +109,13 @@ final class LibraryVersionCheck {
     return violations.stream();
   }
 
-  /// Returns true if a build could pick up `file` instead of one of `originals`.
+  /// Returns true if a build could use `file` by mistake, instead of the required version of a
+  /// library.
   ///
-  /// For example, `libfoo.so.1` next to an original `libfoo.so.2` is harmless. It becomes a problem
-  /// if its package also ships `libfoo.so` or `libfoo.a`, which the linker would use.
+  /// Suppose that `libfoo.so.2` is required. Another package may safely ship `libfoo.so.1`, unless
+  /// it also ships `libfoo.so` or `libfoo.a`, which the linker would pick.
+  ///
+  /// @param originals the files of the required version
   private static boolean overwritesOrShadows(
       CondaPackage owner,
       List<PackageFile> ownerFiles,
@@ -135,8 +139,8 @@ final class LibraryVersionCheck {
   /// Returns the named package, followed by its sibling packages from the same project. For
   /// `libxml2`, these are `libxml2-16` and `libxml2-devel`.
   private Set<CondaPackage> findSubpackages(String name) {
-    // A GCC version constraint names the C++ compiler, `gxx_impl`. A lock file may pin only the C
-    // compiler, so look for `gcc_impl` too.
+    // GCC has two conda packages: `gxx_impl` (C++) and `gcc_impl` (C). A build may have only the C
+    // compiler, so a search for `gxx_impl` must find `gcc_impl` too.
     Deque<CondaPackage> queue =
         Stream.of(name, name.replaceFirst("^gxx_impl_", "gcc_impl_"))
             .flatMap(
@@ -185,10 +189,10 @@ final class LibraryVersionCheck {
     }
   }
 
-  /// Lists the libraries, headers and programs in a package.
+  /// Lists the libraries, headers and programs in a conda package.
   ///
-  /// If the requirement is for a compiler or Python, lists only programs. Their runtime libraries,
-  /// such as libgcc, are separate packages and are allowed to be newer.
+  /// For a compiler or Python, lists only programs. For example, requiring GCC 12 restricts the
+  /// version of the `gcc` program, but still allows a newer libgcc.
   private List<PackageFile> listFiles(CondaPackage pin, CondaRequirement requirement) {
     String sysroot = spec.platform().sysroot();
     List<PackageFile> files = new ArrayList<>();

@@ -6,14 +6,14 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The locked native build inputs of one Python package, on top of the base system that every build
-/// gets.
+/// The pinned inputs for compiling the native code of one Python package. Inputs that all builds
+/// share, such as Python itself, are not included.
 ///
 /// Do not rename this record or its fields: its `toString()` is part of the Cargo cache key.
 ///
-/// @param packages the conda packages with the build's compilers and libraries
-/// @param switches environment variables that are set to 1 to enable optional extension modules,
-///   such as `WITH_CYTHON`
+/// @param packages the compilers and libraries, as conda packages
+/// @param switches environment variables such as `WITH_CYTHON`, which are set to 1 to enable
+///   optional extension modules
 /// @param wraps the subproject archives that Meson would otherwise download
 public record PackagePins(
     List<CondaPackage> packages, List<String> switches, List<MesonWrapArchive> wraps) {
@@ -46,14 +46,14 @@ public record PackagePins(
     return name;
   }
 
-  /// Returns the build requirements that the environment variables in `switches` imply, such as
-  /// `cython` for `WITH_CYTHON`.
-  public static List<String> impliedBuildTools(List<String> switches, ProjectName project) {
+  /// Returns the build tools that some environment variables call for. For example, a build with
+  /// `WITH_CYTHON` needs `cython`.
+  public static List<String> impliedBuildTools(List<String> variableNames, ProjectName project) {
     return Stream.of("cython", "mypy")
         // Building Cython or mypy needs no installed copy: each compiles itself.
         .filter(tool -> !tool.equals(project.value()))
         .filter(tool ->
-            switches.stream().anyMatch(name -> name.contains(tool.toUpperCase(Locale.ROOT))))
+            variableNames.stream().anyMatch(name -> name.contains(tool.toUpperCase(Locale.ROOT))))
         .toList();
   }
 }

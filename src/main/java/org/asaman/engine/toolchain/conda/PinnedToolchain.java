@@ -14,8 +14,9 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
   private static final int MAX_PACKAGES = 300;
   private static final long MAX_TOTAL_BYTES = 4L << 30;
 
-  /// @throws IllegalArgumentException if the packages do not satisfy the spec, or exceed the size
-  ///   limits
+  /// Sorts and validates the conda packages.
+  ///
+  /// @throws IllegalArgumentException if they do not satisfy `spec`, or are too many or too large
   public PinnedToolchain {
     packages = packages.stream().sorted(Comparator.comparing(CondaPackage::path)).toList();
     if (packages.size() > MAX_PACKAGES) {

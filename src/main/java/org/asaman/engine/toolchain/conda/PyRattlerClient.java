@@ -92,9 +92,10 @@ public final class PyRattlerClient {
     UNPACK
   }
 
-  /// @param networkVariables the proxy and certificate environment variables. py-rattler needs them
-  ///   if parts of the channel index are on another host
-  /// @param channelFactory creates the client for a channel URL
+  /// Creates a client for conda-forge or a mirror of it.
+  ///
+  /// @param networkVariables the proxy and certificate environment variables, for requests that
+  ///   py-rattler sends directly to other hosts
   public PyRattlerClient(
       CacheStore store,
       PackageIndexClient index,
@@ -279,8 +280,8 @@ public final class PyRattlerClient {
 
   /// Returns true if the interpreter is installed on the host and is compatible with py-rattler.
   ///
-  /// A Python from a sandbox's root file system is not trusted. It could tamper with the unpacked
-  /// packages, which other builds reuse.
+  /// py-rattler unpacks conda packages that many builds share. A Python from a sandbox's root file
+  /// system is untrusted, and could tamper with those packages.
   private static boolean canRunClient(PythonInterpreter interpreter) {
     return interpreter.context().fingerprint().isEmpty()
         && interpreter.tags().stream()

@@ -209,8 +209,8 @@ public record ToolchainSpec(
       requirements.addAll(BASE_TOOLS);
     }
     if (rules.requiresLoadTest()) {
-      // Built wheels are test-imported, and may rely on libstdc++ because every Linux system has
-      // it.
+      // asaman tests each built wheel by importing it. Wheels expect the system to provide
+      // libstdc++, so the test needs that library.
       requirements.add("libstdcxx");
     }
     return requirements;

@@ -22,8 +22,8 @@ final class UnpackedSizeLimiter {
     completedBytes.addAndGet(check(pkg, folder));
   }
 
-  /// Returns the current size in bytes of a package that may still be unpacking. Throws if a limit
-  /// is exceeded.
+  /// Returns how many bytes of a package have been unpacked so far. Throws if the package, or all
+  /// packages together, are too large.
   long check(CondaPackage pkg, Path folder) {
     LongSummaryStatistics fileSizes;
     try (Stream<Path> paths = Files.walk(folder)) {

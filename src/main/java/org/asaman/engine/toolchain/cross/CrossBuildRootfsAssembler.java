@@ -14,14 +14,14 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Assembles the `/usr` folder of a cross-build from x86-64 and Arm conda packages.
+/// Assembles the `/usr` folder for building Arm wheels on x86-64, from conda packages of both
+/// architectures.
 ///
-/// `bin` holds x86-64 programs, which run natively. `include` and `lib` hold Arm headers and
-/// libraries, so compilers find them in the standard locations.
+/// `bin` holds x86-64 programs, which run natively. Their libraries are placed next to the x86-64
+/// glibc. `include` and `lib` hold Arm headers and libraries, where compilers expect them. The
+/// x86-64 programs are not affected, because their dynamic loader skips Arm libraries.
 ///
-/// The x86-64 libraries move to the folder of the x86-64 glibc. The two sets do not clash, because
-/// a dynamic loader skips libraries of another architecture. The x86-64 and Arm Pythons have the
-/// same version and share one standard library.
+/// The x86-64 and Arm Pythons have the same version and share one standard library.
 record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
   private static final String HELPER_FOLDER = "libexec/asaman/";
   static final List<String> HELPER_FILES = List.of("disguise.sh", "disguise.c", "emulator.sh");
@@ -39,8 +39,8 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     return ClasspathResources.text("engine/cross/" + name);
   }
 
-  /// Reads a helper script. For a free-threaded Python, adds the `t` to the paths in the script, as
-  /// in `python3.14t`.
+  /// Reads a helper script. For a free-threaded Python, rewrites paths in the script such as
+  /// `python3.14` to `python3.14t`.
   private static String readResource(String name, PythonVersionName python) {
     return python.freeThreaded()
         ? readResource(name)
@@ -54,8 +54,8 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     Digest targetTree = mergePackages(packages, target.condaSubdir());
     Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
-    // Take programs from the build machine's packages, except scripts such as xml2-config. Those
-    // print a library's compiler flags, so the target's copy is needed.
+    // Use the programs built for the build machine's CPU. Scripts such as xml2-config are the
+    // exception: they print compiler flags, so they must come from the target platform's packages.
     programs.addDirectory(
         "bin",
         storeDirectory(listEntries(buildHostTree, "bin", name -> !name.matches(".*[-_]config"))));
@@ -97,8 +97,9 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
                 "renew it with asaman lock --upgrade"));
   }
 
-  /// Hides the x86-64 headers and libraries from the cross-compiler. Shared libraries move to the
-  /// x86-64 sysroot, where the build tools can still load them.
+  /// Hides the x86-64 headers and libraries, so that the Arm cross-compiler cannot pick them up.
+  /// The build tools still need the shared libraries to run, so those are moved to a separate
+  /// folder.
   private Digest hideLibraries(Digest buildHostTree) {
     SortedMap<String, Node> topLevelEntries = treeStore.readEntries(buildHostTree);
     topLevelEntries.remove("include");

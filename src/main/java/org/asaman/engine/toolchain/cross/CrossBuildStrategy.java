@@ -27,7 +27,7 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
   @Override
   public Stream<String> translateRequirement(
       LinuxTargetPlatform packagePlatform, String requirement, boolean isTool) {
-    CrossBuildRequirements requirements = CrossBuildRequirements.of(platform, requirement, isTool);
+    CrossCompileCondaRequirements requirements = CrossCompileCondaRequirements.of(platform, requirement, isTool);
     return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuildHost())
         .stream();
   }
@@ -78,8 +78,8 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
     return Optional.of("/usr/" + CrossBuildRootfsAssembler.TARGET_PYTHON);
   }
 
-  /// Gives the `soundfile` package's bundled library its Arm file name. No other path in asaman's
-  /// default settings depends on the architecture.
+  /// Replaces an x86-64 file name with its Arm equivalent. In asaman's built-in package settings,
+  /// only `libsndfile` has the architecture in its name.
   @Override
   public String adaptIncludedPath(String path) {
     return path.replace("/libsndfile_x86_64.so", "/libsndfile_arm64.so");
@@ -102,7 +102,7 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
         .filter(tag -> !tag.isAnyPlatform() && !tag.platform().matches(platform.wheelTagRegex()))
         .findFirst()
         .map(tag -> "its wheel has the tag " + tag.platform())
-        .or(() -> X86CodeDetector.detect(wheel, sdistBinaries, name.isForAnyPlatform()));
+        .or(() -> X86MachineCodeDetector.detect(wheel, sdistBinaries, name.isForAnyPlatform()));
   }
 
   @Override

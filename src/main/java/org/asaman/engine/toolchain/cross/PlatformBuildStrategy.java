@@ -44,7 +44,8 @@ public interface PlatformBuildStrategy {
     return Stream.of(requirement);
   }
 
-  /// Like [#translateRequirement], for a program that runs during the build.
+  /// Returns the conda requirements that provide a program such as GCC on `packagePlatform`. For
+  /// example, a cross-build needs a cross-compiler instead of plain GCC.
   default Stream<String> translateToolRequirement(
       LinuxTargetPlatform packagePlatform, String requirement) {
     return translateRequirement(packagePlatform, requirement, /* isTool= */ true);

@@ -76,8 +76,8 @@ record BuildScriptScanner(String text) {
         .flatMap(Optional::stream);
   }
 
-  /// Returns the conda package that [DistroPackageNames] lists for `name`, or else a guess such as
-  /// `libfoo|foo`.
+  /// Returns the conda package that provides a library or program. For an unknown name `foo`,
+  /// returns the guess `libfoo|foo`, which means either `libfoo` or `foo`.
   static Optional<CondaRequirement> findOrGuessPackage(Kind kind, String name) {
     String baseName =
         name.toLowerCase(Locale.ROOT)

@@ -95,10 +95,10 @@ public record CondaPinUpgrader(
         .toList();
   }
 
-  /// Prints why each library could not reach its newest version.
+  /// Prints which package kept each library from being upgraded to its newest version.
   ///
-  /// Prefers to blame an unrelated package. Siblings such as `libxml2` and `libxml2-devel` always
-  /// constrain each other, which explains nothing.
+  /// If possible, names a package from another project. Saying that `libxml2-devel` holds back
+  /// `libxml2` would not help, because their versions always have to match.
   private void report(
       List<CondaSolverResult.HeldBackPackage> heldBack,
       PinnedToolchain toolchain,

@@ -22,10 +22,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
-/// Validates the conda packages and environment variables that a lock file lists for one build.
+/// Checks that a build needs every conda package and environment variable that the build lock lists
+/// for it. The need can come from the source code or from the user's settings.
 ///
-/// Each must be needed by the source code or by the user's settings. Library versions must also
-/// satisfy the `libraries` setting.
+/// Also checks library versions against the `libraries` setting.
 public final class CondaPinValidator {
   private final CacheStore store;
   private final CondaToolchainProvider toolchainProvider;
@@ -42,12 +42,13 @@ public final class CondaPinValidator {
     this.markers = markers;
   }
 
-  /// Throws if `pinFile` gives this build a conda package or environment variable that it does not
+  /// Throws if `pinFile` lists a conda package or environment variable that the build does not
   /// need.
   ///
-  /// Synchronized because most builds pin the same packages, so later calls can use cached results.
+  /// Most builds pin the same packages. This method is synchronized so that one thread checks them,
+  /// and the other threads reuse the cached result.
   ///
-  /// @param toolchain all conda packages of the build, including Python and the base tools
+  /// @param toolchain all conda packages of the build, including Python
   public synchronized void validate(
       PinnedBuildInputsFile pinFile,
       SourcePackage source,
@@ -110,8 +111,8 @@ public final class CondaPinValidator {
 
   /// Throws if the pinned packages violate a version constraint in the `libraries` setting.
   ///
-  /// When verifying wheels, also checks the Python and compiler versions. Ordinary builds skip
-  /// that, to avoid waiting here for those downloads.
+  /// When verifying wheels, also checks the Python and compiler versions. Ordinary builds skip this
+  /// extra check, because it has to wait until Python and the compilers are downloaded.
   private void checkVersionConstraints(
       PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
@@ -120,8 +121,9 @@ public final class CondaPinValidator {
     List<CondaRequirement> constraints =
         new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
     if (pinFile.strict()) {
-      // Skip glibc (the sysroot), whose version was checked when the lock was parsed. Checking its
-      // files would wrongly reject packages that ship their own `iconv`.
+      // Skip glibc (SYSROOT): its version was checked when the build lock was parsed. The check
+      // below also rejects other copies of a library's files, but packages may legitimately ship
+      // their own version of glibc's `iconv`.
       spec.versions().keySet().stream()
           .filter(component -> component != ToolchainSpec.Component.SYSROOT)
           .filter(component -> component != ToolchainSpec.Component.RUST || collector.needsRust())
@@ -142,17 +144,17 @@ public final class CondaPinValidator {
     }
   }
 
-  /// Returns the pinned conda packages that the build has no reason to install.
+  /// Returns the pinned conda packages that the build does not need.
   ///
-  /// Tries the cheap explanations first. Scans the source and looks up the project on conda-forge
-  /// only if some packages are still unexplained.
+  /// Finding every needed library is slow: it takes a source scan and a conda-forge lookup. Those
+  /// steps run only if some packages still appear unneeded after the quick checks.
   private List<CondaPackage> findUnneeded(
       PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
       PinnedToolchain toolchain,
       CachePolicy cachePolicy) {
-    // Builds from a project folder get git. The record of a past build does not say whether it used
-    // a folder, so always allow git there.
+    // The `git` package is needed to build a project folder. A build record does not say whether
+    // the source was a folder, so a build record may always list `git`.
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(
@@ -177,8 +179,8 @@ public final class CondaPinValidator {
         requirements.addAll(collector.detectUnmappedLibraries(condaForgeLibraries));
       }
     }
-    // A package is also needed if a pkg-config file requires it. Read those files only from
-    // packages known to be needed, or an unneeded package could vouch for itself.
+    // A package is also needed if another package's pkg-config (.pc) file requires it. Ignore the
+    // .pc files of unneeded packages, so that they cannot make themselves look needed.
     do {
       unneededPackages = toolchainProvider.findUnneeded(toolchain, requirements, CachePolicy.USE);
     } while (!unneededPackages.isEmpty()

@@ -80,11 +80,11 @@ record CondaRequirementCollector(
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ false);
   }
 
-  /// Returns every library that [#detectLibraries(Function)] could have chosen, including all scan
-  /// results.
+  /// Returns every native library that the package might need, including all those that its build
+  /// scripts mention.
   ///
-  /// Lock validation needs this wider list, because conda-forge's data may have changed since the
-  /// lock was written.
+  /// Used to validate the build lock. Normal detection would be too strict for that, because it
+  /// relies on conda-forge data that may have changed since locking.
   List<CondaRequirement> detectAllCandidates(Function<Release, List<String>> condaForgeLibraries) {
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ true);
   }
@@ -121,8 +121,8 @@ record CondaRequirementCollector(
                         .noneMatch(declaredBaseNames::contains));
     Stream<CondaRequirement> impliedLibraries =
         Stream.of(
-                // Always include the libraries that `defaults.toml` lists for this project. Locks
-                // with build rules 1 do not apply that file, but may still pin them.
+                // Always include the libraries from asaman's built-in defaults for this project.
+                // Even a build lock that predates those defaults may pin the same libraries.
                 release.flatMap(sourceRelease ->
                     HermeticBuildRules.SECOND
                         .defaults(LinuxTargetPlatform.BUILD_HOST)
@@ -148,8 +148,9 @@ record CondaRequirementCollector(
             .flatMap(CondaRequirementCollector::applyLibraryMapping));
   }
 
-  /// Returns the project's declared libraries without applying the replacements in `needs.tsv`.
-  /// Older lock files (build rules 1) may pin these original names.
+  /// Returns the native libraries that the project declares, under their original conda package
+  /// names. asaman now maps some of these names to other packages, but old build locks may still
+  /// pin the originals.
   List<CondaRequirement> detectUnmappedLibraries(
       Function<Release, List<String>> condaForgeLibraries) {
     return removeOverridden(

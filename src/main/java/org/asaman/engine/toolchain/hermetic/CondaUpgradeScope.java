@@ -13,26 +13,29 @@ import org.asaman.formats.sbom.NativeLibraryProject;
 
 /// Decides which builds `--upgrade NAME` affects when NAME is a conda-forge package.
 ///
-/// A library is upgraded only for wheels that bundle it. A tool is upgraded for every build that
-/// pins it.
+/// A library such as `libxml2` is upgraded only for the wheels that bundle it. A tool such as a
+/// compiler is upgraded in every build that uses it.
 ///
-/// @param sharedToolchain the conda packages that every build gets. These stay unchanged; an
-///   affected build gets its own newer copy
+/// @param sharedToolchain the conda packages that all builds share. An upgrade never changes this
+///   set, but overrides a package's version in each affected build
 public record CondaUpgradeScope(
     Set<ProjectName> names,
     BundledLibraryFinder bundledLibraries,
     PinnedToolchain sharedToolchain) {
-  /// Returns true if the upgrade may change this package's conda pins. If its wheel is not built
-  /// yet, assumes that the wheel bundles every pinned library.
+  /// Returns true if the upgrade may change the conda packages pinned for this package's build.
+  ///
+  /// A library is upgraded only for wheels that bundle it. A wheel that is not built yet is assumed
+  /// to bundle all of its pinned libraries.
   public boolean mayChange(LockedPackage lockedPackage) {
     return names.stream()
         .anyMatch(name -> !packagesToUpgrade(name, lockedPackage, Optional.empty()).isEmpty());
   }
 
-  /// Returns the libraries bundled in the package's wheel, or no value if it is not built yet.
+  /// Returns the libraries bundled in the package's wheel, or `Optional.empty()` if the wheel is
+  /// not built yet.
   ///
-  /// Returns an empty set for a package that is only a build requirement, because its wheel is
-  /// never shipped.
+  /// A package used only as a build tool is treated as bundling nothing, because its wheel is never
+  /// shipped.
   Optional<Set<String>> librariesBundledBy(LockedPackage lockedPackage) {
     return lockedPackage.requested()
         ? bundledLibraries.find(
@@ -42,9 +45,10 @@ public record CondaUpgradeScope(
   }
 
   /// Returns the conda packages that `--upgrade NAME` changes in this build, such as `libxml2` and
-  /// `libxml2-devel`.
+  /// `libxml2-devel`. A library is upgraded only if the wheel bundles it.
   ///
-  /// @param linkedLibraries the libraries to treat as bundled if the wheel is not built yet
+  /// @param linkedLibraries the libraries that the wheel is expected to bundle; used if the wheel
+  ///   is not built yet
   List<CondaPackage> packagesToUpgrade(
       ProjectName name, LockedPackage lockedPackage, Optional<Set<String>> linkedLibraries) {
     if (lockedPackage.pins().packages().isEmpty()) {

@@ -7,9 +7,11 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Looks up native dependencies in `needs.tsv`, a hand-written table that fills gaps in
-/// conda-forge's metadata. Each constant is a value of the table's first column. The file's header
-/// explains them.
+/// Looks up the conda packages that a build needs in `needs.tsv`, a hand-written table that fills
+/// gaps in conda-forge's metadata.
+///
+/// Each constant is a kind of lookup key: a native library, a Python project, a Rust crate, or a
+/// word in `setup.py`.
 enum KnownNativeDependencies {
   LIBRARY,
   PROJECT,
@@ -22,8 +24,8 @@ enum KnownNativeDependencies {
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 
-  /// Returns the conda packages that `needs.tsv` lists for the matching names, or no value if no
-  /// row matches.
+  /// Returns the conda packages from the rows of `needs.tsv` whose name passes `nameFilter`.
+  /// Returns an empty `Optional` if there is no such row.
   Optional<List<String>> findPackages(Predicate<String> nameFilter) {
     return ROWS.stream()
         .filter(row -> row.get(0).equalsIgnoreCase(name()) && nameFilter.test(row.get(1)))

@@ -92,8 +92,8 @@ public record MesonWrapFetcher(
 
   private SourcePackage withWraps(List<MesonWrapArchive> wraps) {
     if (!wraps.isEmpty()) {
-      // The build will add the archives to the source tree. That requires the individual source
-      // files to be in the cache.
+      // Store each source file in the cache. The build needs the files there to create a source
+      // tree that includes the Meson subproject archives.
       sourceFetcher.inputDirectory(source).storeFiles();
     }
     return source.with(new PackagePins(source.pins().packages(), source.pins().switches(), wraps));
@@ -128,8 +128,8 @@ public record MesonWrapFetcher(
 
   /// Returns the archives that the source's `.wrap` files declare.
   ///
-  /// @param includeVendored true to also list subprojects that the source already contains. A
-  ///   subproject can be pinned for a checkout, and then be vendored in the sdist
+  /// @param includeVendored true to also list subprojects that the source already contains. For
+  ///   example, an sdist may contain a subproject that had to be downloaded for the git checkout
   private List<Download> findDownloads(boolean includeVendored) {
     if (new MerkleTreeStore(sourceFetcher.store())
             .findFile(source.tree(), source.resolveProjectPath("meson.build"))

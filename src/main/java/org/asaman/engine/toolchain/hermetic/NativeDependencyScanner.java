@@ -70,11 +70,12 @@ public final class NativeDependencyScanner {
         .toList();
   }
 
-  /// Reads `pyproject.build.toml`, the lock file for the project's build tools. Returns empty if
-  /// the file is missing or invalid.
+  /// Reads `pyproject.build.toml`, which pins the project's build tools. Returns empty if the file
+  /// is missing.
   ///
-  /// Throws instead if the invalid file pins a hermetic toolchain. Ignoring those pins would make
-  /// the verification of native code less strict.
+  /// An invalid file normally counts as missing. If it was written for `--hermetic` builds, this
+  /// method throws, because ignoring the pinned compilers would weaken the verification of native
+  /// code.
   public Optional<MultiTargetBuildLock> readProjectLock() {
     if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
@@ -159,7 +160,7 @@ public final class NativeDependencyScanner {
   }
 
   /// Converts a PEP 725 version range to conda syntax. A bare `3.1` becomes `=3.1`, which allows
-  /// any 3.1.x. Returns an empty string for invalid text, which conda might interpret as a URL.
+  /// any 3.1.x. An invalid range is dropped, so that conda cannot mistake it for a URL.
   private static String toCondaConstraint(String versions) {
     String text = versions.replaceAll("\\s", "").replaceFirst("^v?(?=\\d)", "=");
     return text.length() <= 100 && (text + ",").matches("(([<>]=?|[=!~]?=)\\d[\\w.*]*+,)+")

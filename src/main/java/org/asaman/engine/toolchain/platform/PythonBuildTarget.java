@@ -12,8 +12,8 @@ import org.asaman.formats.config.PythonVersionName;
 public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
   /// Creates an instance from a platform name such as `linux-aarch64`.
   ///
-  /// An unknown platform, such as macOS, is treated as linux-x86_64. That is harmless: a lock file
-  /// created there covers a single platform, so there is nothing to tell apart.
+  /// An unknown platform, such as macOS, is treated as linux-x86_64. This cannot clash with a real
+  /// Linux target, because a build lock created on macOS has only one platform.
   public static PythonBuildTarget of(String python, String platform) {
     return new PythonBuildTarget(
         python, LinuxTargetPlatform.find(platform).orElse(LinuxTargetPlatform.BUILD_HOST));

@@ -34,8 +34,10 @@ record LibpythonFinder(ProcessExecutionContext context) {
             .toList());
   }
 
-  /// Returns true if Python loaded the wrong libpython. That is the case if the installation of
-  /// `binary` has a different file with the same name as `library`.
+  /// Returns true if Python has its own libpython, but loaded the one of another installation.
+  ///
+  /// @param library the libpython that was loaded
+  /// @param binary the Python executable
   boolean isFromOtherInstallation(Path library, Path binary) {
     List<Path> ownLibraries =
         findLibraryPath(binary).folders().stream()
@@ -45,8 +47,8 @@ record LibpythonFinder(ProcessExecutionContext context) {
     return !ownLibraries.isEmpty() && !ownLibraries.contains(library);
   }
 
-  /// Resolves symlinks. With `--root`, resolves them inside that file system, as in a chroot.
-  /// Returns empty if the path does not exist.
+  /// Returns the path with symlinks resolved, or empty if it does not exist. If the user passed
+  /// `--root DIR`, treats `DIR` as `/`, like a chroot.
   private Optional<Path> realPath(Path path) {
     try {
       Path hostPath = context.toHostPath(path).toRealPath();

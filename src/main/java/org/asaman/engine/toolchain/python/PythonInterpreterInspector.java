@@ -95,17 +95,18 @@ record PythonInterpreterInspector(
     }
   }
 
-  /// Runs the interpreter with `describe.py`, which prints its properties as JSON.
+  /// Runs `describe.py`, which prints the interpreter's properties as JSON.
   ///
-  /// If Python fails to start or loads the wrong libpython, retries with its `lib` folders on
-  /// `LD_LIBRARY_PATH`. This is only a fallback, because builds then get that variable too.
+  /// If Python fails to start or loads the wrong libpython, retries with Python's `lib` folders on
+  /// `LD_LIBRARY_PATH`. The first try avoids that variable, because it would have to be set in
+  /// every build too.
   private JsonNode describe(Path program) {
     LibpythonFinder libraryFinder = new LibpythonFinder(context);
     ChildProcess.ProcessResult result = runScript(program, "describe.py");
     if (result.exitCode() != 0) {
-      // Python may have failed to find its libraries. If `program` is a wrapper or a copy, its path
-      // does not reveal where they are. So start Python with the user's LD_LIBRARY_PATH, and ask
-      // where it is installed.
+      // Python may have failed to load libpython. To find libpython, we need the path of the real
+      // Python binary, but `program` may be a wrapper or a copy. So retry with the user's
+      // LD_LIBRARY_PATH, and ask Python for the real path.
       PythonSharedLibraryPath callerLibraryPath = LibpythonFinder.fromEnvironment(environment);
       ChildProcess.ProcessResult retryResult =
           callerLibraryPath.folders().isEmpty()
@@ -143,11 +144,13 @@ record PythonInterpreterInspector(
     }
   }
 
-  /// Returns the files to watch when caching an interpreter's properties, such as its binary and
-  /// `pyvenv.cfg`.
+  /// Returns the files whose modification invalidates the cached information about an interpreter.
+  /// Examples are its binary and `pyvenv.cfg`.
   ///
-  /// Returns empty to disable caching for a Python from `--root`, or behind a wrapper script other
-  /// than pyenv's. Such a wrapper could switch interpreters unnoticed.
+  /// Returns empty, which disables caching, in two cases:
+  /// - The interpreter is inside an image.
+  /// - The program is a wrapper script, which could start a different Python next time. pyenv shims
+  ///   are exempt, because their version files are tracked.
   private Optional<List<Path>> cacheDependencies(Path program, JsonNode info) {
     Path binary = Path.of(info.path("binary").asString(""));
     Path folder = program.resolveSibling("");

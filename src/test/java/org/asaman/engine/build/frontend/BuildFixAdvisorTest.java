@@ -154,7 +154,7 @@ final class BuildFixAdvisorTest {
   }
 
   @Test
-  void overridesBuildRequiresOnlyIfFixConflictsWithThem() {
+  void replacesBuildRequirementsOnlyOnVersionConflict() {
     String log = "AttributeError: module 'pkgutil' has no attribute 'ImpImporter'.";
 
     assertThat(applyFix(log, "", "setuptools>60")).contains("extra-build-requires");

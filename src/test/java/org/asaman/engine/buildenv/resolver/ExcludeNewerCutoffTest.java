@@ -53,7 +53,7 @@ class ExcludeNewerCutoffTest {
   }
 
   @Test
-  void usesUploadTimeOfNewestSdistAsSecondChoice() {
+  void triesOwnUploadTimeThenUploadTimeOfNewestSdist() {
     assertThat(candidates(RECENT, NEWEST, "3.11"))
         .containsExactly(
             new ExcludeNewerCutoff(RECENT, Reason.UPLOAD_TIME),

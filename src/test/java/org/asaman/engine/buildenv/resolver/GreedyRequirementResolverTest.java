@@ -145,7 +145,7 @@ class GreedyRequirementResolverTest {
   }
 
   @Test
-  void fallsBackToUvOnlyForProjectsInFindLinks() throws IOException {
+  void fallsBackToUvIfProjectIsInFindLinks() throws IOException {
     try (FakeWheelIndex server = new FakeWheelIndex()) {
       server.add(
           RequirementResolverFixture.writeWheel(folder, "back", "1.0"),

@@ -41,7 +41,7 @@ class ResolvedBuildRequirementsTest {
   }
 
   @Test
-  void satisfiesExtraOnlyIfItWasResolved() {
+  void satisfiesRequirementOnlyIfAllItsExtrasWereResolved() {
     assertThat(satisfies("setup-tools[core.X]")).isTrue();
     assertThat(satisfies("setup-tools[core-x,other]")).isFalse();
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class UvErrorTest {
   @Test
-  void findsWhichWheelsInStderrLackUploadTime() {
+  void findsProjectsWithoutUploadTime() {
     try (FakeIndex server = new FakeIndex()) {
       server.add("a", "a-1-py3-none-any.whl", new byte[1]);
       server.add(
@@ -28,7 +28,7 @@ class UvErrorTest {
   }
 
   @Test
-  void treatsExitCode2AsTransientButNotExitCode1() {
+  void usesExitCodeToDecideIfFailureIsTransient() {
     assertThat(new UvError("new words", 2).toException("a 1").problem().isTransient()).isTrue();
     assertThat(new UvError("new words", 1).toException("a 1").problem().isTransient()).isFalse();
   }

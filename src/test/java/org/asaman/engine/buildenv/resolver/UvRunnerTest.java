@@ -92,7 +92,8 @@ class UvRunnerTest {
     assertThat(UvRunner.hasNoIndex(configuration())).isTrue();
   }
 
-  /// If uv could read the netrc file, it would send the credentials to any host that asks for them.
+  /// asaman must hide the netrc file from uv. Otherwise uv would send the file's `default` login to
+  /// any host that asks for credentials.
   @Test
   void sendsNetrcCredentialsOnlyToIndexHost() throws Exception {
     Path netrc = Files.writeString(folder.resolve("n"), "default login me password se%c/r@t");

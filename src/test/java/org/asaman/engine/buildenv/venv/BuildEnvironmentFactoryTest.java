@@ -168,7 +168,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void newlineInModuleNameCannotCompileFileOutsideVenv() throws Exception {
+  void writesNoBytecodeOutsideVenvIfPathContainsNewline() throws Exception {
     Path outsideModule = Files.writeString(folder.resolve("other.py"), "answer = 42\n");
     Path venv = Files.createDirectory(folder.resolve("tree"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {

@@ -208,8 +208,8 @@ final class BlobTransferTest {
         .startsWith("building without shared results: ");
   }
 
-  /// The server times out after every 2.2 MB. Even if some data is lost in flight, the client
-  /// receives the 1 MB that counts as progress.
+  /// The client resumes a timed-out download if the last attempt received at least 1 MB. This
+  /// server times out after every 2.2 MB, which leaves a margin for data lost in transit.
   @Test
   void continuesSlowDownloadWhileItMakesProgress() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);

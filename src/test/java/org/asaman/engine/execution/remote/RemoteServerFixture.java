@@ -65,8 +65,8 @@ final class RemoteServerFixture implements AutoCloseable {
     fakeServer.work = _ -> wheelResult();
   }
 
-  /// Returns a successful action result with the sample wheel. The wheel is listed inside an output
-  /// folder, as BuildBox remote execution servers do.
+  /// Returns a successful action result whose output folder contains the sample wheel. This mimics
+  /// BuildBox, a remote execution server.
   Reapi.ActionResult wheelResult() {
     return resultWithWheel(WHEEL_BYTES).build();
   }

@@ -178,7 +178,7 @@ class RootfsCacheTest {
   }
 
   @Test
-  void rejectsMissingPath() {
+  void rejectsRootfsThatDoesNotExist() {
     assertThatThrownBy(() -> open(folder.resolve("nowhere")))
         .hasMessageContaining("nowhere: not found");
   }

@@ -14,8 +14,8 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the locking and ownership checks of build directories. They are needed because all users
-/// of a machine build under the same path.
+/// All users of a machine build under the same path. These tests cover the file locks and ownership
+/// checks that keep their builds apart.
 final class HostBuildDirectoryTest {
   @TempDir Path folder;
 
@@ -50,7 +50,7 @@ final class HostBuildDirectoryTest {
     assertThat(buildsDirectory()).isEmptyDirectory();
   }
 
-  /// Simulates a parent directory that was deleted and then recreated by another user.
+  /// Another user could replace the lock file's directory with a world-writable one.
   @Test
   void rejectsLockFileInWorldWritableDirectory() throws Exception {
     Path lockFile = folder.resolve("lock");
@@ -63,9 +63,9 @@ final class HostBuildDirectoryTest {
     }
   }
 
-  /// Two processes each hold one file lock and wait for the other's. The kernel would report a
-  /// deadlock on a blocking lock call. There is none, because another thread of this JVM soon
-  /// releases its lock.
+  /// This JVM and a Python process each hold a file lock that the other one wants. To the kernel,
+  /// that looks like a deadlock. Waiting must still succeed, because a second JVM thread soon
+  /// releases the JVM's lock.
   @Test
   void waitsForFileLockWithoutSpuriousDeadlockError() throws Exception {
     Path firstFile = folder.resolve("first");
@@ -110,7 +110,7 @@ final class HostBuildDirectoryTest {
   /// Simulates a race: another process deletes and recreates the lock file after this process has
   /// opened it.
   @Test
-  void detectsReplacedLockFile() throws Exception {
+  void lockingFailsIfFileWasReplacedAfterOpening() throws Exception {
     Path lockFile = folder.resolve("lock");
     try (FileChannel channel =
         FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

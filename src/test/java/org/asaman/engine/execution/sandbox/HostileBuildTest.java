@@ -76,8 +76,8 @@ final class HostileBuildTest {
   void landlockKillsBuildThatExceedsDiskLimit(boolean asRoot, String unlinkCommand)
       throws Exception {
     limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
-    // Write far more than the limit. Usage is estimated from the free disk space, which concurrent
-    // tests may increase.
+    // The sandbox measures disk usage by the drop in free space. Other tests may free up space
+    // meanwhile, so write far more than the limit.
     String script =
         "exec 3> big; "
             + unlinkCommand

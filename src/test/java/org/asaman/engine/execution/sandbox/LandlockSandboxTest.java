@@ -114,8 +114,9 @@ final class LandlockSandboxTest {
         }
       }
       FilePermissions.makeTraversable(folder);
-      // Make this directory private, like /root. A build started by root then keeps
-      // CAP_DAC_OVERRIDE to reach its inputs, so only the sandbox protects the secret.
+      // Make the directory private, like /root. If root starts the build, the build must then
+      // bypass file permissions (CAP_DAC_OVERRIDE) to read its inputs. This tests that Landlock
+      // alone protects the secret file.
       FilePermissions.set(outsideDirectory, "rwx------");
       List<String> command =
           List.of(

@@ -186,7 +186,7 @@ final class LocalActionExecutorTest {
 
   @ParameterizedTest
   @EnumSource
-  void collectsOnlyTopLevelRegularFilesAsOutputs(SandboxKind kind) throws Exception {
+  void ignoresSymlinksPipesAndSubfoldersInOutputDirectory(SandboxKind kind) throws Exception {
     String script =
         """
         cd out; mkfifo pipe; ln -s /etc/passwd link; mkdir folder; echo x > folder/deep
@@ -334,7 +334,7 @@ final class LocalActionExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void fakesUserAndMachineWithoutChangingEnvVars(SandboxKind kind) throws Exception {
+  void fakesUserHostnameCpuCountAndKernelWithoutEnvVars(SandboxKind kind) throws Exception {
     ExecutionProperties properties =
         ExecutionProperties.DEFAULT
             .with(ExecutionProperties.HOST_NAME, "elsewhere")
@@ -380,7 +380,8 @@ final class LocalActionExecutorTest {
     List<String> frozenTimestamps =
         run(kind, "date +%s; sleep 1; date +%s", withClock("2027-03-01 12:34:56")).lines().toList();
     assertThat(frozenTimestamps).containsExactly("1803904496", "1803904496");
-    // Landlock has no mounts, so it must load libfaketime through environment variables.
+    // Ignore the variables that libfaketime needs. These include LD_PRELOAD under Landlock, which
+    // cannot mount its own /etc/ld.so.preload.
     String addedVariables =
         kind == SandboxKind.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
     assertThat(

@@ -158,10 +158,10 @@ final class CacheStoreTest {
     assertThat(folder.resolve("aside")).isEmptyDirectory();
   }
 
-  /// Uses an in-memory file system, where folders do not belong to the current user. [AtomicFile]
-  /// therefore does not trust its temporary folder, and must not copy the old file's permissions.
+  /// `chmod` is unsafe in another user's folder, because that user could swap the file for a link.
+  /// On this in-memory file system, every folder belongs to another user.
   @Test
-  void atomicReplaceSkipsChmodIfTempFolderIsNotPrivate() throws IOException {
+  void doesNotCopyPermissionsIfTempFolderIsUntrusted() throws IOException {
     Path file = Files.createFile(PathStyle.LINUX.newFolder().resolve("file"));
     Writable.make(file);
     AtomicFile.replace(file, out -> out.write("new".getBytes(UTF_8)));
@@ -378,7 +378,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void usesSubfolderIfFolderHasEmptyCacheInOldFormat() throws Exception {
+  void createsNewCacheInsideEmptyLegacyCacheFolder() throws Exception {
     Path legacyRoot = folder.resolve("unused");
     Files.createDirectories(legacyRoot.resolve("tmp"));
     try (CacheStore upgradedStore = CacheStore.open(legacyRoot)) {
@@ -388,7 +388,7 @@ final class CacheStoreTest {
 
   /// A new disk contains `lost+found`, and an otherwise empty folder in git contains `.gitkeep`.
   @Test
-  void treatsFolderWithGitkeepAndLostFoundAsEmpty() throws Exception {
+  void createsCacheInFolderWithOnlyPlaceholderFiles() throws Exception {
     Files.createDirectory(folder.resolve("lost+found"));
     Files.createFile(folder.resolve(".gitkeep"));
     CacheStore.open(folder).close();
@@ -463,8 +463,8 @@ final class CacheStoreTest {
     }
   }
 
-  /// Creates a file that looks like a temporary file of a killed asaman process. Opening the cache
-  /// deletes such files, so tests use it to check that no cleanup ran.
+  /// Creates a leftover temporary file, as a killed asaman process would. If the file still exists
+  /// at the end of a test, the cache cleanup did not run.
   private static Path createAbandonedRunFile(Path tempRoot) throws IOException {
     Path runFolder = Files.createDirectories(tempRoot.resolve("x"));
     Files.createFile(tempRoot.resolve("x.lock"));

@@ -207,7 +207,7 @@ final class BuildLockReaderTest {
   }
 
   @Test
-  void usesPublishedToolWheelToBreakDependencyCycle() {
+  void breaksBuildDependencyCycleWithPrebuiltWheel() {
     BuildDependencyGraph graph = new BuildDependencyGraph(cyclicLockWithSeed());
 
     assertThat(graph.findCycle()).isEmpty();
@@ -291,7 +291,7 @@ final class BuildLockReaderTest {
   }
 
   @Test
-  void readsBackOnlyValidCompilerPins() {
+  void roundTripsCompilerPinsAndRejectsInvalidOnes() {
     String pinSuffix = "-0.conda 5 sha256:" + "ab".repeat(32);
     var toolchain =
         Optional.of(

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// data in `lock-fields.txt`, and the manual page `docs/trust.md`.
 final class LockFieldsTest {
   @Test
-  void lockFieldsTxtListsEveryFieldOfSchema() throws IOException {
+  void testDataListsEveryBuildLockField() throws IOException {
     Set<String> fields = new TreeSet<>();
     for (LockTableSchema table : LockTableSchema.values()) {
       for (String prefix : keyPrefixes(table)) {
@@ -110,7 +110,7 @@ final class LockFieldsTest {
   }
 
   @Test
-  void docsListEveryFieldThatLockAuthorCanChooseFreely() throws IOException {
+  void trustDocsListEveryUnconstrainedLockFileField() throws IOException {
     String section =
         findAll(
                 "(?s)### What asaman's lock can choose(.*?)\n#",

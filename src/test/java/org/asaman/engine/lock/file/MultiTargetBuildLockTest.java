@@ -143,18 +143,18 @@ class MultiTargetBuildLockTest {
                 + entry("a", "1", ""));
     PackageSelection selection =
         PackageSelection.parse(
-            List.of("--extra=db", "--all-groups", "--only-binary=b"), LockCreatedByField.SYNC);
+            List.of("--extra=db", "--all-groups", "--only-binary=b"), LockCreatorCommand.SYNC);
     Path file = folder.resolve("r.build.toml");
     assertThat(BuildLockFile.write(lock, selection, file)).isTrue();
     assertThat(BuildLockFile.read(folder.resolve("r.txt"))).contains(lock);
     assertThat(BuildLockFile.readSelection(file)).isEqualTo(selection);
     assertThatThrownBy(
-            () -> PackageSelection.parse(List.of("--sandbox=none"), LockCreatedByField.SYNC))
+            () -> PackageSelection.parse(List.of("--sandbox=none"), LockCreatorCommand.SYNC))
         .hasMessageContaining("chooses no packages");
   }
 
   @Test
-  void gitMergeDropsOnlyPackagesChangedOnBothBranches() throws IOException {
+  void resolvesGitConflictByDroppingPackagesChangedOnBothSides() throws IOException {
     MultiTargetBuildLock mergedLock =
         read(
             target("3.11", "3-0")

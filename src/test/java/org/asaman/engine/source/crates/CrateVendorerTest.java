@@ -136,9 +136,11 @@ class CrateVendorerTest {
     assertThat(untrustedServer.requests()).isEmpty();
   }
 
-  /// Simulates an attack that makes Cargo read an unchecked `Cargo.toml`. Project `a` downloads a
-  /// malicious crate, which has a read-only folder to survive cleanup. Project `b` then uses that
-  /// folder as a path dependency, directly or through a symlink.
+  /// asaman does not sanitize the `Cargo.toml` files of downloaded crates, so a path dependency
+  /// must never point to one.
+  ///
+  /// Project `a` downloads a malicious crate. One folder of that crate is read-only, so that
+  /// cleanup cannot delete it. Project `b` then declares a path dependency on that folder.
   @ParameterizedTest
   @ValueSource(strings = {"locked = { path = 'CRATE' }", "inner = { path = '../link' }"})
   void rejectsPathDependencyPointingIntoCargoCache(String dependency) throws Exception {

@@ -29,7 +29,7 @@ public final class FakeGitServer implements AutoCloseable {
   public final List<String> requests = new CopyOnWriteArrayList<>();
   public final Map<String, String> redirects = new ConcurrentHashMap<>();
 
-  /// Set this to a status other than 200 to make requests fail with it, or to 0 to never respond.
+  /// The HTTP status to respond with. 200 serves requests normally, and 0 makes them hang.
   public volatile int status = 200;
 
   public volatile boolean supportsFilters = true;

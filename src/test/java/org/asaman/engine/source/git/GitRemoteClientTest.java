@@ -57,9 +57,10 @@ class GitRemoteClientTest {
     store.close();
   }
 
-  /// Creates a clone cache that trusts the test server's certificate. The certificate is
-  /// deliberately set through `GIT_CONFIG_*` variables, so the tests fail if adding a token
-  /// overwrites those variables.
+  /// Creates a clone cache that trusts the test server's certificate.
+  ///
+  /// The certificate is deliberately set through `GIT_CONFIG_*` variables, which asaman also uses
+  /// to pass access tokens. The tests then fail if asaman overwrites the existing values.
   private GitCloneCache createCache(FakeGitServer gitServer, String tokens) throws IOException {
     Map<String, String> environment = new HashMap<>(gitServer.createEnvironment(""));
     environment.put("GIT_CONFIG_COUNT", "1");
@@ -171,7 +172,7 @@ class GitRemoteClientTest {
 
   @ParameterizedTest
   @ValueSource(ints = {401, 429, 200})
-  void sendsNoTokenToPrivateRepositoryFromPackageMetadata(int status) throws Exception {
+  void sendsNoTokenWhenPackageLinksToPrivateRepository(int status) throws Exception {
     server.commit("o/secret", Map.of("a", "secret"));
     server.privateRepositories.add("/o/secret");
     server.redirects.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
@@ -198,7 +199,7 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void sendsNoTokenToPrivateSubmodule() throws Exception {
+  void doesNotUseParentRepositoryTokenForSubmodule() throws Exception {
     Map<String, String> pinnedCommits = new HashMap<>();
     StringBuilder gitmodules = new StringBuilder();
     for (String name : List.of("secret", "open")) {

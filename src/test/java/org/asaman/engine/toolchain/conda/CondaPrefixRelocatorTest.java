@@ -46,7 +46,7 @@ class CondaPrefixRelocatorTest {
   }
 
   @Test
-  void replacesPlaceholderWithUsrInTextFiles() throws IOException {
+  void rewritesInstallPrefixInTextFiles() throws IOException {
     assertThat(relocate("prefix=@\n@/etc", /* binary= */ false)).isEqualTo("prefix=/usr\n/usr/etc");
   }
 }

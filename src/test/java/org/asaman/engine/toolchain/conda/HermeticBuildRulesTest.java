@@ -68,7 +68,7 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void revision3AddsDefaultLibrariesToRevision2() throws IOException {
+  void newerRulesAddDefaultLibrariesForPillowAndPyarrow() throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
         .contains("libavif", "zlib-ng");

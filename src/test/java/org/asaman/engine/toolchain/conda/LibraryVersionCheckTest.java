@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LibraryVersionCheckTest {
   @TempDir Path folder;
 
-  /// Each row adds one package next to libdb 2, and checks the constraint `libdb=2`. The columns
-  /// are the added package, its file, its dependency and the expected error.
+  /// The user requires version 2 of the library `libdb`. Each row installs that version plus a
+  /// second conda package, which may conflict with it.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -70,10 +70,10 @@ final class CondaPinResolverTest {
   private String version = "1.0";
   private Optional<Instant> cutoff = Optional.empty();
 
-  /// The packages of the test channel, one per row: `name|version|dependencies|path=content`.
+  /// The conda packages of the test channel, one per row: `name|version|dependencies|path=content`.
   ///
-  /// An optional fifth column sets conda's `constrains` field. Such a package gets the build string
-  /// `lean`.
+  /// An optional fifth column sets conda's `constrains` field. Those packages get `lean` in their
+  /// file names, so that tests can tell two builds of one version apart.
   private static final String CHANNEL_PACKAGES =
       """
       python|3.11||
@@ -158,10 +158,11 @@ final class CondaPinResolverTest {
         "{}");
   }
 
-  /// Creates an sdist that contains `file`, and returns the names of the conda packages pinned for
-  /// it. Fails if [CondaPinValidator] rejects those pins.
+  /// Creates a test sdist, and returns the names of the conda packages that are pinned to build it.
+  /// Fails if [CondaPinValidator] rejects those packages.
   ///
-  /// @param platform the platform tag of the release's published wheel; empty for no wheel
+  /// @param file the name of a source file to put into the sdist, such as `a.c`
+  /// @param platform if not empty, a wheel with this platform tag is published next to the sdist
   private List<String> resolvePins(String name, String file, String platform, String settings)
       throws IOException {
     Path sdist =
@@ -233,8 +234,8 @@ final class CondaPinResolverTest {
             .packages());
   }
 
-  /// Reopens the cache and creates a root file system with libxml and `otherLibrary`. Returns the
-  /// path of `libxml.so` in it.
+  /// Creates a root file system that contains libxml and one other library, and returns the path of
+  /// `libxml.so`. All calls use the same cache folder.
   private Path materializeLibxml(String otherLibrary) throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
@@ -255,7 +256,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void restoresCorruptLibraryHardLinkedIntoRootfs() throws IOException {
+  void repairsCorruptLibraryInEveryRootfs() throws IOException {
     Path library = materializeLibxml("libone");
     assertThat(Files.isSameFile(library, materializeLibxml("libstore"))).isTrue();
 
@@ -297,7 +298,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void findsPinnedPackagesThatAreTooNewOrWrongVersion() throws IOException {
+  void findsPackagesThatViolateCutoffDateOrVersionConstraint() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain sharedToolchain =

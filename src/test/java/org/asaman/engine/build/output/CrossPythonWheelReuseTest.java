@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ReusableWheelTrackerTest {
+final class CrossPythonWheelReuseTest {
   private static SourcePackage source(String content) {
     return new SourcePackage(
         ProjectName.of("demo"),
@@ -71,14 +71,14 @@ final class ReusableWheelTrackerTest {
     "cp312-cp312t-linux_x86_64, false"
   })
   void reusesOnlyWheelsWithCompatibleTags(String tags, boolean isCompatible) {
-    ReusableWheelTracker wheels = new ReusableWheelTracker();
+    CrossPythonWheelReuse wheels = new CrossPythonWheelReuse();
     wheels.add(source("a"), wheel(tags));
     assertThat(wheels.find(source("a"), PYTHON_312_TAGS).isPresent()).isEqualTo(isCompatible);
   }
 
   @Test
   void doesNotReuseWheelBuiltFromDifferentSdist() {
-    ReusableWheelTracker wheels = new ReusableWheelTracker();
+    CrossPythonWheelReuse wheels = new CrossPythonWheelReuse();
     wheels.add(source("a"), wheel("py3-none-any"));
     assertThat(wheels.find(source("b"), PYTHON_312_TAGS)).isEmpty();
   }
@@ -89,6 +89,6 @@ final class ReusableWheelTrackerTest {
         () -> {
           throw new AssertionError("asked");
         };
-    assertThat(new ReusableWheelTracker().find(source("a"), failingSupplier)).isEmpty();
+    assertThat(new CrossPythonWheelReuse().find(source("a"), failingSupplier)).isEmpty();
   }
 }

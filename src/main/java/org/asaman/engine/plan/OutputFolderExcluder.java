@@ -15,13 +15,14 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Stops `asaman sync` from using files in its own output folder as build inputs, because nobody
-/// reviews that folder. A file there is allowed only if a requirement pins its hash.
-public record OutputFolderInputFilter(Path outputFolder, List<RequirementLine> lines) {
+/// Stops `asaman sync` from taking build inputs from its own output folder. Nobody reviews that
+/// folder, so a malicious file there could go unnoticed. Files that a requirement pins by hash are
+/// still allowed.
+public record OutputFolderExcluder(Path outputFolder, List<RequirementLine> lines) {
 
   /// Removes the extra indexes and `--find-links` locations that point into the output folder.
   /// Files there stay available if a requirement pins their hash. Throws if the main index points
@@ -85,7 +86,7 @@ public record OutputFolderInputFilter(Path outputFolder, List<RequirementLine> l
       case RequirementTarget.Url url -> contains(url.uri());
       case RequirementTarget.Named _ ->
           line.index()
-              .flatMap(LockedPackageIndex::address)
+              .flatMap(PackageIndexReference::address)
               .filter(
                   indexUrl -> contains(indexUrl, Path.of(line.origin().file()).resolveSibling("")))
               .isPresent();

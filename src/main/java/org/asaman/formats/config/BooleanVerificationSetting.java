@@ -3,7 +3,7 @@ package org.asaman.formats.config;
 import java.util.Locale;
 
 /// The boolean settings of `[tool.asaman.verify]`. Enabling one makes verification stricter.
-public enum VerificationFlag {
+public enum BooleanVerificationSetting {
   /// Makes verification fail even on minor findings, which are normally only printed.
   STRICT,
   ALL_GROUPS,

@@ -16,7 +16,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 
 /// Detects x86 machine code in a wheel that was cross-built for Arm.
-final class X86CodeDetector {
+final class X86MachineCodeDetector {
   private static final String ELF_MAGIC = "\177ELF";
   private static final String AR_MAGIC = "!<arch>\n";
   private static final int ELF_PREFIX_BYTES = 20;
@@ -28,14 +28,14 @@ final class X86CodeDetector {
     ARM
   }
 
-  private X86CodeDetector() {}
+  private X86MachineCodeDetector() {}
 
-  /// Returns an error message for the first unexpected x86 file in the wheel.
+  /// Returns an error message if a wheel that was built for Arm contains x86 code.
   ///
-  /// An sdist may ship prebuilt binaries for several architectures. Its x86 binaries are therefore
-  /// allowed if the wheel also has Arm code, or has the platform tag `any`.
+  /// Some sdists ship prebuilt binaries for several architectures. These binaries are allowed if
+  /// the wheel also contains Arm code, or if its platform tag is `any`.
   ///
-  /// @param sdistBinaries the native files in the wheel that came prebuilt in the sdist
+  /// @param sdistBinaries the wheel's files that came prebuilt in the sdist
   static Optional<String> detect(
       Path wheel, Collection<String> sdistBinaries, boolean forAnyPlatform) {
     List<String> x86Files = new ArrayList<>();

@@ -18,11 +18,11 @@ import org.asaman.formats.problem.ProblemFormatter;
 
 /// The connections to the remote execution and cache servers of one run. They are opened before any
 /// build starts.
-final class BuildServerConnections implements AutoCloseable {
+final class RemoteBuildConnections implements AutoCloseable {
   private final List<RemoteBuildClient> clusters = new ArrayList<>();
   private final ProgressListener listener;
 
-  private BuildServerConnections(ProgressListener listener) {
+  private RemoteBuildConnections(ProgressListener listener) {
     this.listener = listener;
   }
 
@@ -30,13 +30,13 @@ final class BuildServerConnections implements AutoCloseable {
   ///
   /// @param cachePolicy whether the servers may return cached results, or must execute each action
   ///   again
-  static BuildServerConnections open(
+  static RemoteBuildConnections open(
       List<RemoteServerOptions.Server> servers,
       CachePolicy cachePolicy,
       ProcessWideBuildContext context,
       ProgressListener listener)
       throws InterruptedException {
-    BuildServerConnections connections = new BuildServerConnections(listener);
+    RemoteBuildConnections connections = new RemoteBuildConnections(listener);
     try {
       for (RemoteServerOptions.Server server : servers) {
         connections.connect(server, cachePolicy, context);

@@ -12,10 +12,10 @@ import java.util.Optional;
 /// @param address the URL or path as written in the lock; may contain credentials or a
 ///   `${VARIABLE}`
 /// @param name the name of the index in the project's settings
-public record LockedPackageIndex(Optional<String> address, Optional<String> name) {
+public record PackageIndexReference(Optional<String> address, Optional<String> name) {
   /// Returns the index, or empty if the lock gives neither a URL nor a name.
-  public static Optional<LockedPackageIndex> of(Optional<String> address, Optional<String> name) {
-    return address.or(() -> name).map(_ -> new LockedPackageIndex(address, name));
+  public static Optional<PackageIndexReference> of(Optional<String> address, Optional<String> name) {
+    return address.or(() -> name).map(_ -> new PackageIndexReference(address, name));
   }
 
   /// Returns the URL without credentials and query, or the index name if there is no URL.

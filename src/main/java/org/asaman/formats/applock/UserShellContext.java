@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.ShellTokenizer;
 /// @param project the project's folder; the empty path for the working directory
 /// @param pythonVersion the version for a new virtual environment, such as `3.13`
 /// @param hasPip false if the active virtual environment lacks pip
-public record CommandSuggestionContext(
+public record UserShellContext(
     Path project,
     Map<String, String> environment,
     Supplier<String> pythonVersion,

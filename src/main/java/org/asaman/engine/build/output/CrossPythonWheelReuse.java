@@ -16,7 +16,7 @@ import org.asaman.formats.wheel.WheelTag;
 
 /// Avoids duplicate builds when one run builds for several Python versions. For example, a
 /// `py3-none-any` wheel built with Python 3.11 is reused for 3.12.
-public final class ReusableWheelTracker {
+public final class CrossPythonWheelReuse {
   /// The inputs of a wheel that do not depend on the interpreter.
   private record SourceKey(Digest sdist, Digest tree, PackageBuildConfig config) {
     static SourceKey of(SourcePackage source) {

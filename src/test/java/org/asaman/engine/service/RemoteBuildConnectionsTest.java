@@ -18,7 +18,7 @@ import org.asaman.testing.Tls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class BuildServerConnectionsTest {
+class RemoteBuildConnectionsTest {
   @TempDir Path folder;
 
   private final List<ProgressEvent> events = new ArrayList<>();
@@ -34,8 +34,8 @@ class BuildServerConnectionsTest {
         new RemoteServerOptions.Server(
             options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
     try (CacheStore store = CacheStore.open(folder.resolve("store"));
-        BuildServerConnections connections =
-            BuildServerConnections.open(
+        RemoteBuildConnections connections =
+            RemoteBuildConnections.open(
                 List.of(cacheServer),
                 CachePolicy.USE,
                 buildContext(store, environment),

@@ -40,7 +40,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 ///
 /// @param fakeClockProbe supplies the reason why libfaketime cannot be used, or empty if it can
 /// @param cachePolicy controls whether cached rebuilds are reused
-public record StressTestRebuilder(
+public record ReproducibilityTestRebuilder(
     CacheStore store,
     TargetSystem system,
     BuildActionFactory actionFactory,
@@ -54,8 +54,10 @@ public record StressTestRebuilder(
       BuildVariant.NONE.withExecutionProperty(ExecutionProperties.NONCE, "1");
 
   public sealed interface RebuildResult {
-    /// A successful rebuild. `digest` identifies the final file, and `rawDigest` the file that the
-    /// backend wrote.
+    /// A successful rebuild.
+    ///
+    /// @param digest identifies the wheel after asaman's post-processing
+    /// @param rawDigest identifies the wheel exactly as the build backend wrote it
     record Wheel(String fileName, Digest digest, Digest rawDigest) implements RebuildResult {}
 
     /// A failed rebuild, with a one-line reason.
@@ -92,8 +94,8 @@ public record StressTestRebuilder(
     return wheelBuilder.createRecord(wheel);
   }
 
-  /// Returns the record of a wheel's build inputs, listing the compilers of the remote `cluster`
-  /// instead of the original ones.
+  /// Returns the build inputs for a rebuild on a remote cluster. They are the original build's
+  /// inputs, but with the cluster's compilers.
   public BuildRecord createRecord(BuiltWheel wheel, RemoteBuildClient cluster) {
     return wheelBuilder
         .recordFactory()
@@ -118,8 +120,8 @@ public record StressTestRebuilder(
     return rebuild(wheel, UNCHANGED_REBUILD);
   }
 
-  /// Stores the build of `wheel` in the cache, so that a later [#rebuildUnchanged] returns it
-  /// without building. Call this only if `wheel` was freshly built to confirm an existing wheel.
+  /// Caches `wheel` as the result of [#rebuildUnchanged], to save a build later. The wheel must be
+  /// a real rebuild of an existing wheel, not a cache hit.
   public void cacheAsUnchangedRebuild(BuiltWheel wheel) throws InterruptedException {
     runner
         .cache()
@@ -177,8 +179,8 @@ public record StressTestRebuilder(
       RemoteBuildClient cluster, BuiltWheel wheel, BuildActionExecutor.Observer observer)
       throws InterruptedException {
     if (runner.executesRemotely() && wheel.repaired().isPresent()) {
-      // auditwheel would run on the first cluster for both wheels. That cluster could then make
-      // them match, so the comparison would prove nothing.
+      // The server that built the original wheel would also run auditwheel on the rebuilt wheel. A
+      // malicious server could make the two wheels match, so comparing them would prove nothing.
       return new RebuildResult.Failure(
           "a repaired wheel can be compared with one server at a time only");
     }
@@ -228,8 +230,11 @@ public record StressTestRebuilder(
     };
   }
 
-  /// Validates and canonicalizes a rebuilt wheel. If auditwheel repaired the original, it also
-  /// repairs this wheel, under the same changed conditions as the rebuild.
+  /// Validates a rebuilt wheel and rewrites it in reproducible form. Also runs auditwheel if the
+  /// original build did.
+  ///
+  /// @param variant the rebuild's test conditions, such as a fake clock. They apply to auditwheel
+  ///   too
   private RebuildResult postProcess(
       BuiltWheel original, BuildBackendResponse.Built rawWheel, BuildVariant variant)
       throws InterruptedException {

@@ -20,7 +20,7 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PackageIndexReference;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -32,10 +32,10 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Converts the entries of TOML lock files to requirements.
-final class LockEntryConverter {
+final class LockEntryRequirementFactory {
   private static final Marker ALWAYS_TRUE = Marker.parse("'' in os_name");
 
-  private LockEntryConverter() {}
+  private LockEntryRequirementFactory() {}
 
   /// Converts lock entries to requirements. A malformed entry becomes a
   /// [RequirementTarget.Invalid], and the other entries are still converted.
@@ -153,16 +153,16 @@ final class LockEntryConverter {
       TomlTableReader entry,
       List<TomlTableReader> files,
       Optional<Marker> marker,
-      BuildOrInstall purpose) {
+      LockReadingPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
-    return pinnedWithFiles(entry, name, files, LockEntryConverter::readHash, marker, purpose);
+    return pinnedWithFiles(entry, name, files, LockEntryRequirementFactory::readHash, marker, purpose);
   }
 
   private static List<Hash> readHash(TomlTableReader file) {
     return List.of(file.parseRequired("hash", Hash::parse));
   }
 
-  static RequirementLine withIndex(Optional<LockedPackageIndex> index, RequirementLine line) {
+  static RequirementLine withIndex(Optional<PackageIndexReference> index, RequirementLine line) {
     return new RequirementLine(
         line.origin(), line.target(), line.hashes(), Map.of(), line.files(), index);
   }
@@ -189,15 +189,15 @@ final class LockEntryConverter {
     return create(entry, new RequirementTarget.Named(requirement), hashes);
   }
 
-  /// Creates a `name==version` requirement that also lists the package's wheels and sdists. For a
-  /// build, only the sdist hashes are allowed, unless the package has no sdist.
+  /// Creates a `name==version` requirement with the package's files and hashes. If the package will
+  /// be built and has an sdist, the requirement accepts only the sdist hashes.
   static RequirementLine pinnedWithFiles(
       TomlTableReader entry,
       ProjectName name,
       List<TomlTableReader> files,
       Function<TomlTableReader, List<Hash>> hashesOf,
       Optional<Marker> marker,
-      BuildOrInstall purpose) {
+      LockReadingPurpose purpose) {
     List<LockedFile> lockedFiles = new ArrayList<>();
     for (TomlTableReader file : files) {
       for (String fileName : fileNames(file)) {
@@ -212,7 +212,7 @@ final class LockEntryConverter {
         pinned(
             entry,
             name,
-            (purpose == BuildOrInstall.INSTALL || sdists.isEmpty() ? lockedFiles : sdists)
+            (purpose == LockReadingPurpose.INSTALL || sdists.isEmpty() ? lockedFiles : sdists)
                 .stream().map(LockedFile::hash).distinct().toList(),
             marker);
     return new RequirementLine(
@@ -225,7 +225,7 @@ final class LockEntryConverter {
     List<String> names =
         Stream.of("name", "file", "filename", "url", "path")
             .flatMap(key -> file.optionalString(key).stream())
-            .map(LockEntryConverter::fileName)
+            .map(LockEntryRequirementFactory::fileName)
             .distinct()
             .toList();
     return names.isEmpty()
