@@ -29,7 +29,7 @@ import org.asaman.apps.cli.Main;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -150,7 +150,7 @@ class ArchitectureTest {
         .resideInAnyPackage(EXECUTION)
         .should()
         .dependOnClassesThat()
-        .belongToAnyOf(BuildPlanner.class, InputFileCache.class, DependencyFileReader.class)
+        .belongToAnyOf(BuildPlanner.class, ParsedProjectFileCache.class, DependencyFileReader.class)
         .orShould()
         .callMethod(BuildLockFile.class, "read", Path.class)
         .orShould()

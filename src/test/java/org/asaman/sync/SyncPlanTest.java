@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.lock.file.LockCreatorCommand;
+import org.asaman.engine.lock.file.BuildLockCreatedBy;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildRequest;
@@ -154,7 +154,7 @@ final class SyncPlanTest {
   @Test
   void aLockWhoseTableIsGoneChoosesNothing() throws Exception {
     edit(SETTINGS, TABLE, "");
-    edit(LOCK, "asaman sync", LockCreatorCommand.SYNC.toString());
+    edit(LOCK, "asaman sync", BuildLockCreatedBy.SYNC.toString());
     append(".python-version", "3.12\n");
     assertThat(plan().keep()).doesNotContain("closed==1.0", "driver==1.0", "old==1.0");
     lockedFails(SETTINGS);

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.plan.PythonDiscoveryTestHelper;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 
@@ -50,9 +50,9 @@ public final class Answers {
       Path folder = Files.createTempDirectory("answers");
       try {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-          HostFileCache files = HostFileCache.backedBy(store);
+          FileDependentResultCache files = FileDependentResultCache.backedBy(store);
           var _ =
-              PythonInterpreter.probe("python3", environment, ProcessExecutionContext.HOST, files);
+              PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, files);
           PythonDiscoveryTestHelper.probeAll(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));

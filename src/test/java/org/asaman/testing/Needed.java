@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PipConfiguration;
@@ -46,6 +46,6 @@ public final class Needed {
     return PipConfiguration.of("python3", System.getenv())
         .resolve(
             IndexOptionsFixture.DEFAULT,
-            new DefaultIndexUrlSupplier(uv(), HostFileCache.disabled()));
+            new DefaultIndexUrlSupplier(uv(), FileDependentResultCache.disabled()));
   }
 }

@@ -7,8 +7,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.FolderListing;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.DirectoryLister;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LineLocation;
 
 /// The lines that results point at. GitHub refuses a log with a result that has no file, and shows
@@ -24,7 +24,7 @@ record SarifPlaces(Path root, Place project) {
   record Place(String uri, int line) {}
 
   static SarifPlaces around(Path folder) {
-    Path here = RealPath.of(folder);
+    Path here = PathCanonicalizer.of(folder);
     List<Path> upwards = Stream.iterate(here, Objects::nonNull, Path::getParent).toList();
     Path root =
         upwards.stream()
@@ -47,7 +47,7 @@ record SarifPlaces(Path root, Place project) {
   }
 
   private static Optional<Place> within(Path root, Path file, int line) {
-    return Optional.of(RealPath.of(file))
+    return Optional.of(PathCanonicalizer.of(file))
         .filter(path -> path.startsWith(root) && Files.isRegularFile(path))
         .map(path -> root.toUri().relativize(path.toUri()).toASCIIString().replace(":", "%3A"))
         .map(uri -> new Place(uri, line));
@@ -55,7 +55,7 @@ record SarifPlaces(Path root, Place project) {
 
   /// Leaves out the log that is being written, and the `.git` file of a work tree.
   private static List<Path> filesOf(Path folder) {
-    return ExceptionTranslator.tryRead(() -> FolderListing.list(folder)).orElse(List.of()).stream()
+    return ExceptionTranslator.tryRead(() -> DirectoryLister.list(folder)).orElse(List.of()).stream()
         .filter(file -> !file.toString().matches(".*\\.(sarif|git)"))
         .toList();
   }

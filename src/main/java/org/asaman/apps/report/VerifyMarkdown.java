@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Preview;
@@ -141,7 +141,7 @@ public final class VerifyMarkdown {
 
   /// Renderers limit the length of a fence, so long runs of backticks are broken up.
   private static String visible(String line) {
-    return PrintableText.escape(PrintableText.truncate(line, 2000))
+    return DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, 2000))
         .replace("`".repeat(16), "`".repeat(15) + "\\u0060");
   }
 

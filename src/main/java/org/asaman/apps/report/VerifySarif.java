@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Artifact;
@@ -194,12 +194,12 @@ public final class VerifySarif {
     lines.addAll(item.code());
     Advice.rebuildHint(group).ifPresent(lines::add);
     message(
-        result, "error", lines.stream().map(line -> PrintableText.truncate(line, WIDTH)).toList());
+        result, "error", lines.stream().map(line -> DisplayTextSanitizer.truncate(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location
         .putArray("logicalLocations")
         .addObject()
-        .put("name", PrintableText.escape(artifact.subject()))
+        .put("name", DisplayTextSanitizer.escape(artifact.subject()))
         .put("kind", "package");
     place(location, place);
     identify(
@@ -231,7 +231,7 @@ public final class VerifySarif {
 
   /// In a SARIF message, brackets make links and braces make placeholders.
   private static void message(ObjectNode owner, String level, List<String> lines) {
-    String text = lines.stream().map(PrintableText::escape).collect(Collectors.joining("\n"));
+    String text = lines.stream().map(DisplayTextSanitizer::escape).collect(Collectors.joining("\n"));
     owner
         .put("level", level)
         .putObject("message")

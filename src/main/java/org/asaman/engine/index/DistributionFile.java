@@ -93,8 +93,9 @@ public record DistributionFile(
         .orElse(true);
   }
 
-  /// Returns a copy without the hash of the separate `.metadata` file (PEP 714). Installers then
-  /// download the wheel to read its metadata.
+  /// Returns a copy without `metadataHash`. On an index page, that hash tells pip and uv that they
+  /// can download a wheel's metadata separately (PEP 714). Without the hash, they must download the
+  /// wheel itself.
   public DistributionFile withoutMetadataHash() {
     return new DistributionFile(
         filename,
@@ -127,8 +128,9 @@ public record DistributionFile(
     return allowedHashes.isEmpty() || hashes.stream().anyMatch(allowedHashes::contains);
   }
 
-  /// Returns true if this file could match an allowed hash, judging by the hashes that the index
-  /// lists. For example, if the index lists only a SHA-256, any SHA-512 could match.
+  /// Returns true if this file might match one of the allowed hashes, without downloading it. A
+  /// hash counts as a possible match if the index lists that hash, or has no hash of the same
+  /// algorithm to compare with.
   public boolean mayHaveAnyHash(List<Hash> allowedHashes) {
     for (Hash hash : allowedHashes) {
       if (hashes.contains(hash) || !hasHashAlgorithm(hash.algorithm())) {
@@ -138,9 +140,9 @@ public record DistributionFile(
     return allowedHashes.isEmpty();
   }
 
-  /// Returns true if a requirement allows this file. If the requirement lists file names, as in
-  /// `uv.lock`, this file must be among them. Otherwise this file's known hashes are checked
-  /// against the requirement's hashes.
+  /// Returns true if the requirement allows this file. A requirement from a lock file such as
+  /// `uv.lock` lists the allowed files by name. Other requirements are matched by hash, as far as
+  /// this file's hashes are known.
   public boolean isPermittedBy(RequirementLine requirement) {
     return requirement.files().isEmpty()
         ? mayHaveAnyHash(requirement.hashes())

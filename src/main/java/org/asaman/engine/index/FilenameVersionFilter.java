@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.requirements.Version;
 
-/// Speeds up the parsing of an index page by skipping files of unneeded versions, judging by their
-/// names. Some projects list 20,000 files when only ten are needed.
+/// Skips the files on an index page whose names show an unwanted version. This speeds up parsing,
+/// because some pages list 20,000 files.
 ///
-/// @param releaseNumbers the needed versions without suffixes and trailing zeros, such as `1.2` for
-///   `1.2.0rc1`. An empty set keeps all files
+/// @param releaseNumbers the wanted versions in shortened form: `1.2.0rc1` becomes `1.2`. If the
+///   set is empty, no file is skipped
 record FilenameVersionFilter(Set<String> releaseNumbers) {
   static final FilenameVersionFilter ALL = new FilenameVersionFilter(Set.of());
 
@@ -20,8 +20,8 @@ record FilenameVersionFilter(Set<String> releaseNumbers) {
   /// unusual names, from which different installers might read different versions.
   private static final Pattern UNAMBIGUOUS_FILENAME =
       Pattern.compile(
-          // The project name of an old sdist may contain hyphens, as in foo-bar-1.0.tar.gz. Do not
-          // accept "-v1" as part of the name, because it could be the version.
+          // The first line matches the project name, which may contain hyphens in an sdist:
+          // foo-bar-1.0.tar.gz. It does not match "foo-v1", because "v1" is also a valid version.
           "[\\w.]++(?:-(?![vV]\\d|.*\\.whl)[a-zA-Z][\\w.]*+){0,8}"
               + "-((?:0|[1-9]\\d*+)(?:\\.(?:0|[1-9]\\d*+)){0,8})(?:(?:a|b|rc|\\.dev|\\.post)\\d++)?"
               + "(?:-[\\w.]++-\\w++-[\\w.]+\\.whl|\\.tar\\.gz|\\.zip|(?:-py|\\.win)[\\w.-]+\\.(?:egg|exe))");
@@ -44,8 +44,10 @@ record FilenameVersionFilter(Set<String> releaseNumbers) {
             .isPresent();
   }
 
-  /// Returns true if at least one file has a needed version. If none does, the caller parses the
-  /// page again without this filter, so that its error message can list the available versions.
+  /// Returns true if this filter accepts the version of at least one file.
+  ///
+  /// If no file matches, [IndexPageReader] parses the index page again without a filter. The error
+  /// message can then list the available versions.
   boolean matchesAny(List<DistributionFile> files) {
     return releaseNumbers.isEmpty()
         || files.stream()

@@ -8,11 +8,11 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -67,11 +67,11 @@ final class FindLinksReader {
         .fetchPage(location)
         .map(IndexPageReader.Listing::files)
         .orElseThrow(
-            () -> NetworkErrors.requestError(location, "not found", "correct --find-links"));
+            () -> NetworkErrorClassifier.requestError(location, "not found", "correct --find-links"));
   }
 
   static List<DistributionFile> listFolder(Path folder) {
-    return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
+    return ExceptionTranslator.read(folder, () -> DirectoryLister.list(folder)).stream()
         .filter(FileAccessTracker::isRegularFile)
         .map(file -> DistributionFile.of(file.toUri()))
         .toList();

@@ -18,7 +18,7 @@ import org.asaman.engine.index.http.HttpConnectionSettings;
 import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 
@@ -66,7 +66,7 @@ public record IndexConfiguration(
 
   /// Merges the user's index options into pip's configuration. `--index-url` replaces all of pip's
   /// indexes, including the extra ones. Other options, such as `--find-links`, are appended.
-  public IndexConfiguration withOptions(IndexOptions options) {
+  public IndexConfiguration withOptions(PackageIndexOptions options) {
     List<IndexUrl> mergedIndexes = new ArrayList<>();
     if (!options.noIndex()) {
       options.index().ifPresentOrElse(mergedIndexes::add, () -> mergedIndexes.addAll(indexes));
@@ -118,10 +118,12 @@ public record IndexConfiguration(
         .formatted(indexes, proxy.map(Urls::redact), findLinks.stream().map(Urls::redact).toList());
   }
 
-  /// Returns true if `--index-url` and `--extra-index-url` cannot express this configuration. That
-  /// is the case with packages assigned to specific indexes, flat indexes, or per-index
-  /// authentication settings.
-  public boolean needsRouting() {
+  /// Returns true if this configuration uses a feature that `--index-url` and `--extra-index-url`
+  /// cannot express:
+  /// - a package that is assigned to a specific index
+  /// - a flat index (a plain list of files)
+  /// - authentication settings for a specific index
+  public boolean usesAdvancedIndexFeatures() {
     return !noIndex
         && (!indexSelector.describeRules().isEmpty()
             || indexes.stream().anyMatch(IndexUrl::flat)
@@ -145,8 +147,8 @@ public record IndexConfiguration(
         || ServerCertificateVerifier.isTrustedHost(trustedHosts, url.getHost(), Urls.port(url));
   }
 
-  /// Returns a copy that treats a user-supplied HTTP(S) URL as an index, so that requests to it get
-  /// the user's credentials.
+  /// Returns a copy with `url` added to the indexes, if it is an HTTP(S) URL. Requests to an index
+  /// carry the user's credentials, so pass only URLs that the user configured.
   public IndexConfiguration withAdditionalIndex(URI url) {
     return withRouting(
         Stream.concat(
@@ -178,7 +180,7 @@ public record IndexConfiguration(
   public List<URI> findLinksForUv() {
     return findLinks.stream()
         .filter(link ->
-            IndexOptions.localPath(link)
+            PackageIndexOptions.localPath(link)
                 .filter(file -> Files.isRegularFile(file) && !file.toString().matches(".*\\.html?"))
                 .isEmpty())
         .toList();

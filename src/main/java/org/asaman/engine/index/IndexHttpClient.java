@@ -21,7 +21,7 @@ import org.asaman.engine.index.auth.SignInPageDetector;
 import org.asaman.engine.index.http.HttpConnectionPool;
 import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
@@ -34,8 +34,8 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 public final class IndexHttpClient {
   private static final int MAX_REDIRECTS = 10;
 
-  /// Describes a GET request and reads its response. Retries call the same instance again, so it
-  /// must cope with state left over from a failed attempt.
+  /// Describes a GET request and reads its response. The same instance is reused for each retry, so
+  /// implementations must handle state left by a failed attempt.
   @FunctionalInterface
   public interface Request<T> {
     default Map<String, String> requestHeaders() {
@@ -46,16 +46,16 @@ public final class IndexHttpClient {
       return ResponseBodyStream.TimeLimit.INDEX_PAGE;
     }
 
-    /// Returns true if [#read] handles this HTTP status. Otherwise a status such as 403 fails the
-    /// request.
+    /// Returns true to receive an HTTP error, such as 403, in [#read]. By default the client treats
+    /// the error as a failed request.
     default boolean handlesStatus(int status) {
       return false;
     }
 
     /// Returns true if this request is for an index page rather than a file.
     ///
-    /// HTTP 403 is treated as a sign of bad credentials only for pages. An index may also answer
-    /// 403 for a file that it blocks for all users.
+    /// This decides how HTTP 403 is interpreted. For a page, it suggests bad credentials. For a
+    /// file, it may just mean that the index has blocked that file.
     default boolean isIndexPage() {
       return false;
     }
@@ -116,7 +116,7 @@ public final class IndexHttpClient {
   private <T> T getWithRetries(
       URI url, Request<T> request, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
-      throw NetworkErrors.requestError(url, "is not an http, https or file address", "");
+      throw NetworkErrorClassifier.requestError(url, "is not an http, https or file address", "");
     }
     for (int retries = 0; ; retries++) {
       try {
@@ -126,14 +126,14 @@ public final class IndexHttpClient {
           throw new CancellationException("interrupted while asking " + Urls.redact(url));
         }
         if (Urls.isFile(url)
-            || !NetworkErrors.isTransient(e)
-            || !backoff.awaitRetry(retries, configuration.retries(), NetworkErrors.retryAfter(e))) {
+            || !NetworkErrorClassifier.isTransient(e)
+            || !backoff.awaitRetry(retries, configuration.retries(), NetworkErrorClassifier.retryAfter(e))) {
           throw new AsamanException(
               new Problem.IndexFailed(
                   Urls.redact(url),
-                  NetworkErrors.describe(e, configuration.timeout())
+                  NetworkErrorClassifier.describe(e, configuration.timeout())
                       + (retries > 0 ? " (tried " + (retries + 1) + " times)" : ""),
-                  NetworkErrors.hint(e)),
+                  NetworkErrorClassifier.hint(e)),
               e);
         }
       }
@@ -152,7 +152,7 @@ public final class IndexHttpClient {
   Optional<IndexPageReader.Listing> fetchPage(
       URI url, IndexPageReader reader, BooleanSupplier forbiddenIsMissing) {
     if (!configuration.isSecure(url)) {
-      throw NetworkErrors.requestError(
+      throw NetworkErrorClassifier.requestError(
           url,
           "is not secure, and the host is not trusted",
           "use https, or --trusted-host " + url.getHost());
@@ -214,7 +214,7 @@ public final class IndexHttpClient {
     Path path = Urls.toPath(url);
     Path file = Files.isDirectory(path) ? path.resolve("index.html") : path;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw NetworkErrors.requestError(url, "is not a regular file", "");
+      throw NetworkErrorClassifier.requestError(url, "is not a regular file", "");
     }
     try (InputStream body = Files.newInputStream(FileAccessTracker.track(file))) {
       return request.read(new HttpResponse(url, 200, Map.of(), body));
@@ -279,15 +279,14 @@ public final class IndexHttpClient {
         return request.read(response);
       }
     }
-    throw NetworkErrors.requestError(
+    throw NetworkErrorClassifier.requestError(
         originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
   }
 
-  /// After an HTTP 403 for one project, requests the index's root page to see whether the whole
-  /// index denies access.
+  /// Returns true if the whole index denies access, rather than only one project's page.
   ///
-  /// Without credentials, 401 and 403 count as denial. With credentials, any status other than 200
-  /// does.
+  /// Requests the index's root page, and looks for HTTP 401 or 403. If the user has credentials for
+  /// the index, every status except 200 counts as denied.
   private boolean isWholeIndexForbidden(URI pageUrl) {
     URI rootUrl = credentials.indexUrlFor(pageUrl);
     try {
@@ -323,16 +322,16 @@ public final class IndexHttpClient {
     try {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
-      throw NetworkErrors.requestError(from, "redirects to something that is not an address", "");
+      throw NetworkErrorClassifier.requestError(from, "redirects to something that is not an address", "");
     }
     if (!Urls.isValidHttpUrl(to)) {
-      throw NetworkErrors.requestError(from, "redirects to something that is no web address", "");
+      throw NetworkErrorClassifier.requestError(from, "redirects to something that is no web address", "");
     }
     if (!Urls.isLinkAllowed(from, to)) {
-      throw NetworkErrors.requestError(from, "redirects to this machine", "");
+      throw NetworkErrorClassifier.requestError(from, "redirects to this machine", "");
     }
     if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrustedHost(to)) {
-      throw NetworkErrors.requestError(
+      throw NetworkErrorClassifier.requestError(
           from,
           "redirects from https to http, to " + Urls.redact(to),
           "pass --trusted-host " + to.getHost() + " only if that host may be trusted");
@@ -351,7 +350,7 @@ public final class IndexHttpClient {
         // response.
       }
       case 401, 403 ->
-          throw NetworkErrors.requestError(
+          throw NetworkErrorClassifier.requestError(
               url,
               "refuses the request (status " + status + ")",
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
@@ -359,9 +358,9 @@ public final class IndexHttpClient {
 
       default -> {
         if (Backoff.isRetryableStatus(status)) {
-          throw new NetworkErrors.ServerBusyException(response);
+          throw new NetworkErrorClassifier.ServerBusyException(response);
         }
-        throw NetworkErrors.requestError(url, "answers with status " + status, "");
+        throw NetworkErrorClassifier.requestError(url, "answers with status " + status, "");
       }
     }
   }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.requirements.Hash;
 import org.jsoup.Jsoup;
@@ -113,7 +113,7 @@ record IndexPageReader(
     }
     byte[] body = decompressBody(response).readNBytes(maxBytes + 1);
     if (body.length > maxBytes) {
-      throw NetworkErrors.requestError(
+      throw NetworkErrorClassifier.requestError(
           response.url(), "the page is larger than " + (maxBytes >> 20) + " MiB", "");
     }
     try {
@@ -135,7 +135,7 @@ record IndexPageReader(
               response));
     } catch (IllegalArgumentException | JacksonException e) {
       String reason = e instanceof JacksonException ? "not JSON" : e.getMessage();
-      throw NetworkErrors.requestError(
+      throw NetworkErrorClassifier.requestError(
           response.url(), "is not a page of a package index: " + reason, "check the index url");
     }
   }
@@ -158,7 +158,7 @@ record IndexPageReader(
       case "gzip", "x-gzip" -> new GZIPInputStream(response.body());
       case "identity", "" -> response.body();
       default ->
-          throw NetworkErrors.requestError(
+          throw NetworkErrorClassifier.requestError(
               response.url(), "sends an unknown encoding '" + encoding + "'", "");
     };
   }
@@ -311,8 +311,8 @@ record IndexPageReader(
       return Stream.empty();
     }
     if (!Urls.fileName(url.get()).equals(name.get())) {
-      // Reject an entry whose "filename" differs from the name in its "url". pip would use the
-      // URL's name and uv the other, so they would disagree.
+      // pip takes the file name from the entry's "url" field, but uv takes it from the "filename"
+      // field. Reject the entry if the two names differ.
       throw new IllegalArgumentException(
           "it lists " + name.get() + " at " + Urls.redact(url.get()));
     }

@@ -21,18 +21,18 @@ import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Checks that a wheel or sdist pinned in a lock file is really published on the user's index,
-/// under the same project and version. A tampered lock could otherwise pin the URL and hash of any
-/// file.
+/// Checks that a wheel or sdist in a lock file is really published on the user's index, under the
+/// same project name and version. Otherwise an attacker who edits the lock file could substitute
+/// any file.
 ///
-/// Builds reuse the cached results of earlier checks. `asaman verify` always queries the index,
-/// because the file may have been deleted since.
+/// Normal builds use cached results of this check. `asaman verify` always queries the index, to
+/// notice files that have been deleted.
 public final class LockedDistributionVerifier {
   private static final String INDEX_HINT =
       "name the index or folder that has it with --index-url or --find-links";
 
-  /// Stands for "any index" in a cache key. A run with `--no-index` cannot query an index, so it
-  /// checks whether an earlier run found the file on any index.
+  /// Replaces the index URL in a cache key, to record that a file was found on some index. Runs
+  /// with `--no-index` rely on this cache entry, because they cannot query an index.
   private static final String ANY_INDEX = "";
 
   private static final String NO_UPLOAD_TIME = "none";
@@ -42,8 +42,8 @@ public final class LockedDistributionVerifier {
   private final ProgressListener listener;
   private final ComputeOnceMap<Pin, Pin> checkedPins = new ComputeOnceMap<>();
 
-  /// Set after the first failed request to the index. A build then skips the remaining checks
-  /// instead of waiting for each to time out.
+  /// True once a request to the package index has failed. Builds then stop checking files against
+  /// the index, to avoid waiting for one timeout per file.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -55,11 +55,11 @@ public final class LockedDistributionVerifier {
     this.listener = listener;
   }
 
-  /// A downloaded wheel or sdist to check against the index.
+  /// A pinned wheel or sdist, which the package index is expected to list.
   ///
-  /// @param pinFile the lock file or similar file that pins it
-  /// @param release the project and version that `pinFile` claims for it
-  /// @param url the download URL in `pinFile`, if any
+  /// @param pinFile the file that contains the pin, such as asaman's lock file
+  /// @param release the project name and version, as stated in that file
+  /// @param url the download URL, if that file states one
   public record Pin(
       PinnedBuildInputsFile pinFile,
       Release release,
@@ -78,10 +78,10 @@ public final class LockedDistributionVerifier {
     }
   }
 
-  /// Checks that the package index really publishes a pinned wheel or sdist. Throws if the index
-  /// has the release, but not this file.
+  /// Throws if a pinned wheel or sdist is not among the files that the index lists for its release.
   ///
-  /// If the index is unreachable or lacks the release, throws in strict mode and warns otherwise.
+  /// The check is impossible if the index is down or lacks the whole release. That is an error if
+  /// `pin.pinFile().strict()` is true, and otherwise a warning.
   ///
   /// Skips files in an offline bundle, because `asaman bundle` has already checked them.
   public void requireListed(Pin pin) {
@@ -150,12 +150,12 @@ public final class LockedDistributionVerifier {
     warnUnconfirmed(pin);
   }
 
-  /// Looks up a wheel's or sdist's upload time on the index. The time in the lock file is not used,
-  /// because it could be forged.
+  /// Asks the package index when a wheel or sdist was uploaded. The time in the lock file is
+  /// ignored, because it could be forged.
   ///
-  /// @param filename empty to get the earliest upload time of the release
-  /// @return empty if the index provides no time, or if the file comes from an offline bundle or
-  ///   `--find-links`
+  /// Returns empty if the time is unknown, as for files from `--bundle` or `--find-links`.
+  ///
+  /// @param filename the file to look up. If empty, the release's oldest file is used
   public Optional<Instant> findUploadTime(
       PinnedBuildInputsFile pinFile, Release release, Optional<String> filename) {
     if (pinFile.kind() == PinnedBuildInputsFile.Kind.BUNDLE) {
@@ -201,13 +201,13 @@ public final class LockedDistributionVerifier {
     return Digest.ofLines("listed file 1", locations, pin.release().toString(), pin.filename());
   }
 
-  /// Returns true if a file on the index corresponds to `filename` from a lock file. A wheel must
-  /// have exactly that name. For an sdist the same project and version suffice, because the lock
-  /// may spell its name differently.
-  private static boolean matchesName(DistributionFile file, Release release, String filename) {
+  /// Returns true if a file on the index matches a locked file name. Wheel names must be identical.
+  /// Sdists are compared only by project and version, because a lock file may spell an sdist's name
+  /// differently.
+  private static boolean matchesName(DistributionFile file, Release release, String lockedFilename) {
     return file.belongsTo(release)
-        && (ArchiveFileExtensions.isWheel(filename)
-            ? file.filename().equals(filename)
+        && (ArchiveFileExtensions.isWheel(lockedFilename)
+            ? file.filename().equals(lockedFilename)
             : !file.isWheel());
   }
 
@@ -229,11 +229,11 @@ public final class LockedDistributionVerifier {
                     FileHasher.hashFile(store.verifiedPath(digest), FileHasher.ALGORITHMS)));
   }
 
-  /// Checks a pinned file whose release is not on the index. The release may have been deleted, or
-  /// a tampered lock may have invented it.
+  /// Throws unless a pinned file's URL is on the same server as the project's other files. `asaman
+  /// verify` also checks that the file can still be downloaded.
   ///
-  /// Throws unless the pinned URL is on the same server as the project's other files. `asaman
-  /// verify` also downloads the file to check that it is still there.
+  /// This is the fallback check for a version that the index does not list. The version may have
+  /// been deleted, or an attacker may have added it to the lock file.
   private void requireSameOriginAsIndex(Pin pin, List<DistributionFile> indexFiles) {
     URI url = PackageIndexClient.urlForLock(pin.url().orElseThrow());
     boolean hasSameOrigin =

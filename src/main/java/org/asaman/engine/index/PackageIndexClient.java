@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
-import org.asaman.engine.host.concurrent.KeyedLocks;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.archive.ZipArchive;
@@ -57,7 +57,7 @@ public final class PackageIndexClient {
   private final ConcurrentMap<IndexUrl, FindLinksReader> flatIndexReaders =
       new ConcurrentHashMap<>();
   private final Optional<String> offlineLocation;
-  private final KeyedLocks<ProjectName> fetchLocks = new KeyedLocks<>();
+  private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
   private final Map<ProjectName, FilenameVersionFilter> versionFilters = new ConcurrentHashMap<>();
   private final Map<ProjectName, Map<String, String>> conditionalHeaders =
       new ConcurrentHashMap<>();
@@ -67,9 +67,10 @@ public final class PackageIndexClient {
 
   /// Creates a client that loads pip's configuration on first use.
   ///
-  /// @param configuration supplies pip's configuration, which must already include `options`
+  /// @param configuration supplies pip's configuration. The caller must merge the given index
+  ///   options into it
   public PackageIndexClient(
-      IndexOptions options,
+      PackageIndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment) {
     this(options, configuration, environment, Backoff.DEFAULT, Optional.empty());
@@ -81,7 +82,7 @@ public final class PackageIndexClient {
   /// @param location completes the error message "not found ...", such as `in bundle.tar`
   public static PackageIndexClient offline(String location) {
     return new PackageIndexClient(
-        IndexOptions.NO_INDEX,
+        PackageIndexOptions.NO_INDEX,
         IndexConfiguration::of,
         Map.of(),
         Backoff.DEFAULT,
@@ -91,16 +92,16 @@ public final class PackageIndexClient {
   /// Returns a client that downloads URLs with pip's network settings, but searches no index.
   public static PackageIndexClient withoutIndex(Path python, Map<String, String> environment) {
     return new PackageIndexClient(
-        IndexOptions.NO_INDEX,
+        PackageIndexOptions.NO_INDEX,
         () ->
             PipConfiguration.of(python.toString(), environment)
                 .toIndexConfiguration(List.of())
-                .withOptions(IndexOptions.NO_INDEX),
+                .withOptions(PackageIndexOptions.NO_INDEX),
         environment);
   }
 
   PackageIndexClient(
-      IndexOptions options,
+      PackageIndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment,
       Backoff backoff,
@@ -137,16 +138,17 @@ public final class PackageIndexClient {
     return new PackageIndexClient(this);
   }
 
-  /// Returns a project's complete index page, if a single index is the only source of its files.
+  /// Returns a project's index page, but only if that page lists every available file of the
+  /// project.
   ///
-  /// Returns empty if there are several indexes, per-package index settings or `--find-links`
-  /// files. Also returns empty if this client reads only some of the project's versions.
+  /// Returns empty if files could also come from another index or from `--find-links`, or if this
+  /// client filters the page by version.
   public Optional<IndexProjectPage> findProjectOnSoleIndex(ProjectName name) {
     IndexConfiguration config = configuration.get();
     boolean isSoleSource =
         !config.noIndex()
             && config.indexes().size() == 1
-            && !config.needsRouting()
+            && !config.usesAdvancedIndexFeatures()
             && !versionFilters.containsKey(name)
             && findLinks.includesAll(config.findLinks())
             && listFindLinksFiles(name).isEmpty();
@@ -185,8 +187,8 @@ public final class PackageIndexClient {
       try {
         Optional<IndexProjectPage> _ = freshListing.get();
       } catch (MachineSetupException e) {
-        // Rethrow as an ordinary error, so that only this request fails. A MachineSetupException,
-        // such as for expired credentials, would stop the whole asaman server.
+        // When asaman runs as a server, a MachineSetupException (such as expired credentials) shuts
+        // it down. Unwrap the exception, so that only this request fails.
         throw e.error();
       }
       listingCache.put(name, freshListing);
@@ -205,8 +207,8 @@ public final class PackageIndexClient {
         });
   }
 
-  /// Returns the files of every release of a project, from all indexes. This undoes
-  /// [#filterToReleases] for that project.
+  /// Returns the files of every version of a project, from all indexes. As a side effect, removes
+  /// any version filter that was set for the project.
   public List<DistributionFile> listFilesUnfiltered(ProjectName name) {
     if (versionFilters.remove(name) != null) {
       listingCache.remove(name);
@@ -263,8 +265,8 @@ public final class PackageIndexClient {
         .findFirst();
   }
 
-  /// Declares that only these releases are needed. When their projects' index pages are parsed
-  /// later, files of other versions may be skipped to save time and memory.
+  /// Tells this client that only the given versions of these projects are needed. The client may
+  /// then skip other versions when it parses an index page, which saves time and memory.
   public void filterToReleases(List<Release> releases) {
     releases.stream()
         .collect(
@@ -280,11 +282,11 @@ public final class PackageIndexClient {
     laterIndexFiles.clear();
   }
 
-  /// Downloads a file into the cache, unless it was downloaded before. Throws unless the file
-  /// matches the size and hashes that the index lists.
+  /// Downloads a file into the cache, and verifies it against the size and hashes on the index
+  /// page.
   ///
-  /// A locally built file with the same hash is never used instead, because it would not prove what
-  /// the index serves.
+  /// Reuses earlier downloads, but never locally built files. Only a download proves that the index
+  /// really serves the file.
   ///
   /// @param expectedHashes if not empty, the file must also match one of these
   public Digest download(DistributionFile file, List<Hash> expectedHashes, CacheStore store) {
@@ -419,9 +421,9 @@ public final class PackageIndexClient {
                           AsamanException.badFile(Urls.redact(url), "is missing or forbidden", "")),
                   file));
     } catch (AsamanException e) {
-      if (e.getCause() instanceof NetworkErrors.ServerBusyException) {
-        // Do not treat a busy server as "no attestation", which could change the result of asaman
-        // verify.
+      if (e.getCause() instanceof NetworkErrorClassifier.ServerBusyException) {
+        // The server is only temporarily busy. Returning empty would make `asaman verify` wrongly
+        // conclude that the file has no attestation.
         throw e;
       }
       onInvalid.accept(ProblemFormatter.oneLine(e.problem()));
@@ -429,13 +431,13 @@ public final class PackageIndexClient {
     }
   }
 
-  /// Downloads a file and streams it to `receiver` at the same time. Afterwards, verifies its
-  /// hashes and caches it. The receiver gets the bytes before they are verified.
+  /// Downloads a file into the cache, and copies its bytes to an output stream as they arrive.
+  /// Hashes are checked only at the end, so the stream receives unverified data.
   ///
-  /// @param receiver opens the destination stream when the first bytes arrive. That stream is
-  ///   closed only if the download completes
+  /// @param openOutput opens the stream when the first bytes arrive. If the download breaks off,
+  ///   the stream is left open
   public void streamAndCache(
-      DistributionFile file, Supplier<OutputStream> receiver, CacheStore store) {
+      DistributionFile file, Supplier<OutputStream> openOutput, CacheStore store) {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
       httpClient
@@ -459,7 +461,7 @@ public final class PackageIndexClient {
                     throw ResumableDownload.notFoundError(file, response.url());
                   }
                   long maxBytes = file.size().orElse(ResumableDownload.MAX_FILE_BYTES);
-                  tee(response.body(), maxBytes, receiver, target);
+                  tee(response.body(), maxBytes, openOutput, target);
                   return null;
                 }
               });
@@ -468,11 +470,11 @@ public final class PackageIndexClient {
     }
   }
 
-  /// Copies a download to both `receiver` and the file `target`.
+  /// Copies a download to a file and to the receiver's stream at the same time.
   ///
-  /// @throws IOException if the first read fails. The caller can safely retry
-  /// @throws UncheckedIOException on any later failure. The caller must not retry, because the
-  ///   receiver would get the same bytes twice
+  /// @throws IOException if the first read fails. Nothing has been written yet, so a retry is safe
+  /// @throws UncheckedIOException on any later failure. Do not retry, or the receiver would get the
+  ///   same bytes twice
   private static void tee(
       InputStream in, long maxBytes, Supplier<OutputStream> receiver, Path target)
       throws IOException {
@@ -525,11 +527,10 @@ public final class PackageIndexClient {
     return Urls.isFile(url) ? Optional.empty() : Optional.of(URI.create(Urls.redact(url)));
   }
 
-  /// Keeps a download URL from an untrusted file from pointing at this machine. Only HTTPS URLs of
-  /// remote hosts are returned unchanged.
+  /// Returns `url` if it is an HTTPS URL of a remote host, and a dummy URL otherwise. This stops
+  /// untrusted input from making asaman read local files or contact localhost.
   ///
-  /// Any other URL is replaced with one that does not exist. [#downloadPinned] then falls back to
-  /// searching the index by hash.
+  /// Given the dummy URL, [#downloadPinned] searches the index for the file's hash instead.
   public static URI sanitizeUntrustedUrl(Optional<URI> url) {
     return url.filter(Urls::isRemoteHttps).orElse(PLACEHOLDER_URL);
   }
@@ -659,11 +660,11 @@ public final class PackageIndexClient {
     return configuration.get().indexSelector().selectIndexes(name, configuration.get().indexes());
   }
 
-  /// Returns true if a 403 from this index means "no such project" rather than "bad credentials".
-  /// Indexes hosted on storage services such as S3 behave that way.
+  /// Guesses whether a 403 from this index means "no such project", as on S3, rather than "bad
+  /// credentials".
   ///
-  /// This is assumed if the index's root page is readable. It is also assumed if no credentials
-  /// were sent and other indexes are configured.
+  /// Returns true if the index's root page is readable, which shows that access works. Also returns
+  /// true if the request was anonymous and there are other indexes to try.
   private boolean uses403ForMissingProjects(IndexUrl index, ProjectName name) {
     // Ignore errors from this extra request, so that the user sees the original 403 error.
     return ExceptionTranslator.tryGet(() ->

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
@@ -45,7 +45,7 @@ public final class PipConfiguration {
   public static PipConfiguration of(
       Optional<PythonInterpreter> python,
       Map<String, String> environment,
-      HostFileCache fileCache) {
+      FileDependentResultCache fileCache) {
     return new PipConfiguration(
         python
             .filter(interpreter ->
@@ -60,16 +60,16 @@ public final class PipConfiguration {
   /// interpreter is not an error.
   public static PipConfiguration of(String python, Map<String, String> environment) {
     return of(
-        findPython(python, environment, HostFileCache.disabled()),
+        findPython(python, environment, FileDependentResultCache.disabled()),
         environment,
-        HostFileCache.disabled());
+        FileDependentResultCache.disabled());
   }
 
   private static Optional<PythonInterpreter> findPython(
-      String python, Map<String, String> environment, HostFileCache fileCache) {
-    // A missing interpreter is not an error: pip's user and system configuration files still apply.
+      String python, Map<String, String> environment, FileDependentResultCache fileCache) {
+    // Tolerate a missing Python. The per-user and system-wide `pip.conf` can be read without it.
     return ExceptionTranslator.tryGet(() ->
-        PythonInterpreter.probe(python, environment, ProcessExecutionContext.HOST, fileCache));
+        PythonInterpreter.probe(python, environment, ProgramRunner.HOST, fileCache));
   }
 
   private static Path pipDirectory(PythonInterpreter python) {
@@ -87,7 +87,7 @@ public final class PipConfiguration {
   /// Applies the user's options to pip's settings, and returns the effective configuration.
   ///
   /// @param publicIndex supplies the URL of PyPI, and is called only if needed
-  public IndexConfiguration resolve(IndexOptions options, Supplier<IndexUrl> publicIndex) {
+  public IndexConfiguration resolve(PackageIndexOptions options, Supplier<IndexUrl> publicIndex) {
     List<ConfiguredPackageIndex> sources = new ArrayList<>();
     if (!options.noIndex()) {
       for (ConfiguredPackageIndex source :
@@ -120,7 +120,7 @@ public final class PipConfiguration {
 
   /// Returns the indexes for packages that would normally come from PyPI: `--index-url` if given,
   /// or else pip's main and extra indexes.
-  private List<IndexUrl> defaultIndexes(IndexOptions options, Supplier<IndexUrl> publicIndex) {
+  private List<IndexUrl> defaultIndexes(PackageIndexOptions options, Supplier<IndexUrl> publicIndex) {
     return options
         .index()
         .map(List::of)
@@ -148,8 +148,8 @@ public final class PipConfiguration {
 
   /// Combines the given indexes with pip's network settings, such as its proxy and timeout.
   ///
-  /// `find-links` from pip's configuration is deliberately left out. Files that happen to be in
-  /// those folders would otherwise change which build tools are chosen.
+  /// Ignores pip's `find-links` setting, so that stray wheels on this machine cannot affect which
+  /// build tools are chosen.
   IndexConfiguration toIndexConfiguration(List<IndexUrl> indexes) {
     int maxRetries = IndexConfiguration.MAX_RETRIES;
     PackageManagerConfigReader uvSettings =

@@ -58,12 +58,12 @@ public record PublisherAttestation(
     return AsamanException.badFile(file.filename(), "its provenance " + reason, "");
   }
 
-  /// Returns true if an attestation describes `file` and nothing else.
+  /// Returns true if `file` is the only file that an attestation covers.
   ///
-  /// Matches by SHA-256, or by file name if the index lists no hash. Matching by name is weaker: an
-  /// uploader could make asaman ignore the attestation by spelling the name differently.
+  /// The file is identified by its SHA-256. Its name is used only if the index lists no hash,
+  /// because an uploader could misspell the name to make asaman overlook the attestation.
   ///
-  /// @param statement the attestation's in-toto statement, in Base64
+  /// @param statement the attestation's JSON payload, in Base64
   private static boolean hasSubject(String statement, DistributionFile file) {
     JsonNode subjects =
         JsonMapper.shared().readTree(Base64.getMimeDecoder().decode(statement)).path("subject");

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.function.IORunnable;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -90,8 +90,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
-  /// Saves the HTTP status for [#lastStatus]. Always returns false, so error statuses still fail
-  /// the request.
+  /// Remembers the HTTP status code. Returns false to leave error handling to the HTTP client.
   @Override
   public boolean handlesStatus(int status) {
     lastStatus = status;
@@ -159,7 +158,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     for (int count; (count = response.body().read(buffer)) >= 0; ) {
       if (bytesWritten + count > sizeLimit) {
         tooLarge = true;
-        throw NetworkErrors.requestError(
+        throw NetworkErrorClassifier.requestError(
             response.url(), "sends more than the " + sizeLimit + " bytes that are expected", "");
       }
       if (totalBytes >= PROGRESS_STEP_BYTES

@@ -13,9 +13,9 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -53,8 +53,8 @@ public final class WheelhouseClient {
   /// immediately with the same error.
   private volatile Optional<Miss> fatalMiss = Optional.empty();
 
-  /// True once a wheel has been found directly at `baseUrl/FILENAME`. That shows that the server is
-  /// not a package index, so later lookups skip the request for `baseUrl/PROJECT/`.
+  /// True once a wheel was found at `baseUrl/FILENAME`, as on a plain file server. Later lookups
+  /// then skip the package index page, `baseUrl/PROJECT/`.
   private volatile boolean isFileServer;
 
   /// True once the server has sent any page or file. From then on, a 404 means that a file is
@@ -139,9 +139,10 @@ public final class WheelhouseClient {
     }
   }
 
-  /// Changes a "not found" result to "not found or private" if no request to the server has
-  /// succeeded. Some hosts answer 404 when credentials are missing. Call this after the last
-  /// [#fetch].
+  /// Changes a "not found" result to "not found or private" if every request to the server has
+  /// failed. This is needed because some servers answer 404 when credentials are missing.
+  ///
+  /// Call this once all downloads have ended.
   public Miss refineMiss(Miss miss) {
     return miss.equals(Miss.ABSENT) && Urls.isValidHttpUrl(baseUrl) && !hasReadAccess
         ? new Miss(MissReason.ABSENT_OR_HIDDEN, "")
@@ -223,9 +224,9 @@ public final class WheelhouseClient {
 
   private List<DistributionFile> listRoot() {
     Optional<Path> folder =
-        IndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
+        PackageIndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
-      throw NetworkErrors.requestError(baseUrl, "is no folder", "");
+      throw NetworkErrorClassifier.requestError(baseUrl, "is no folder", "");
     }
     return folder
         .map(FindLinksReader::listFolder)
@@ -236,7 +237,7 @@ public final class WheelhouseClient {
   /// page, because static file servers answer folder URLs in many ways. Network errors are still
   /// thrown.
   private List<DistributionFile> fetchPage(URI url, int maxBytes) {
-    if (IndexOptions.localPath(url).filter(path -> !Files.exists(path)).isPresent()) {
+    if (PackageIndexOptions.localPath(url).filter(path -> !Files.exists(path)).isPresent()) {
       return List.of();
     }
     try {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.RustCrateProvider;
-import org.asaman.engine.build.output.WheelOutputHandler;
+import org.asaman.engine.build.output.ValidatingWheelWriter;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.PackageBuildPipeline;
@@ -29,7 +29,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
@@ -39,7 +39,7 @@ import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
+import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
@@ -54,7 +54,7 @@ public final class BuildRequirementPinner {
   private final BuildToolPrefetcher prefetcher;
   private final LockEntryFactory entryFactory;
   private final PinnedBuildInputsFile pinFile;
-  private final Optional<CondaUpgradeScope> upgradeScope;
+  private final Optional<CondaPackageUpgradeFilter> upgradeScope;
   private final ProgressListener listener;
 
   public BuildRequirementPinner(
@@ -76,29 +76,26 @@ public final class BuildRequirementPinner {
     return requirements;
   }
 
-  /// The wheels to build in the same run that creates the build lock.
-  ///
-  /// @param output checks each built wheel and writes it to the output folder
-  public record RequestedBuilds(BuildPlan buildPlan, WheelOutputHandler output) {
+  /// The wheels to build while the build lock is being created.
+  public record RequestedBuilds(BuildPlan buildPlan, ValidatingWheelWriter output) {
     boolean includes(PackageBuildPlan plan) {
       return buildPlan.packages().contains(plan);
     }
   }
 
-  /// The result of pinning one package's build requirements. Pinning can succeed even if building
-  /// the wheel fails.
+  /// The result of pinning one package's build requirements, and optionally building its wheel.
+  /// Pinning can succeed even if the build fails.
   ///
-  /// @param entry the lock entry; empty if the build backend did not report its requirements
-  /// @param outcome the built wheel or the error; empty if pinning succeeded and no wheel was
-  ///   requested
+  /// @param entry the package's entry for the build lock; empty if pinning failed
+  /// @param outcome the built wheel or the error, if there is either
   record Result(
-      Optional<LockedPackage> entry, Optional<WheelOutputHandler.PendingOutcome> outcome) {}
+      Optional<LockedPackage> entry, Optional<ValidatingWheelWriter.PendingOutcome> outcome) {}
 
   /// Pins the build requirements of all packages concurrently, and builds the requested wheels.
-  /// Packages that are already in the build lock keep their pins. Returns one result per plan, in
-  /// order.
+  /// Packages that are already locked keep their pins. Returns one result per plan, in order.
   ///
-  /// @param latestLockedUpload the upload time of the newest sdist in the existing build lock
+  /// @param latestLockedUpload when the newest locked sdist was uploaded; used to choose a fallback
+  ///   `--exclude-newer` date
   List<Result> pin(
       List<PackageBuildPlan> plans,
       RequestedBuilds builds,
@@ -139,7 +136,7 @@ public final class BuildRequirementPinner {
 
   private final class PinningSteps implements PackageBuildPipeline.Steps {
     private final Map<Integer, LockedPackage> newEntries = new ConcurrentHashMap<>();
-    private final Map<Integer, WheelOutputHandler.PendingOutcome> outcomes =
+    private final Map<Integer, ValidatingWheelWriter.PendingOutcome> outcomes =
         new ConcurrentHashMap<>();
     private final List<PackageBuildPlan> plans;
     private final RequestedBuilds builds;
@@ -159,7 +156,7 @@ public final class BuildRequirementPinner {
           plans
               .get(task)
               .lockedPins()
-              .map(BuildPinSource.Locked::entry)
+              .map(PinnedVersionsOrigin.Locked::entry)
               .or(() -> Optional.ofNullable(newEntries.get(task))),
           Optional.ofNullable(outcomes.get(task)));
     }
@@ -216,8 +213,8 @@ public final class BuildRequirementPinner {
       try {
         wheel = builder.buildExclusively(source, requirementProvider, repair);
       } catch (AsamanException failure) {
-        // A failed build does not report its build requirements. Query the backend separately, so
-        // that the lock can still be written.
+        // The build lock needs this package's build requirements even though the build failed. Get
+        // them with a separate call to the build backend.
         if (!failure.problem().isTransient()) {
           ValueOrProblem.capture(
                   source.subject(),
@@ -254,8 +251,8 @@ public final class BuildRequirementPinner {
     ResolvedBuildRequirements resolution = attempt.requirements();
     for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
-      // The exclude-newer date rarely matters once the build tools are pinned. So show this warning
-      // only in verbose mode, or if the user passed --exclude-newer.
+      // This warning is about the `--exclude-newer` date, which rarely matters once the build tools
+      // are pinned. Unless the user passed that option, show the warning only in verbose mode.
       listener.onEvent(
           resolution
                   .cutoff()

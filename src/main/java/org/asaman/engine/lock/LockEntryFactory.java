@@ -56,11 +56,10 @@ public record LockEntryFactory(
         OptionalLong.of(file.digest().size()));
   }
 
-  /// Returns the lock entry for a build tool, such as setuptools, that `dependent` needs.
+  /// Creates the build lock's entry for one of a package's build tools, such as setuptools.
   ///
   /// If asaman built the tool from source, the entry lists only the tool's sdist. Otherwise it
-  /// lists the tool's files on the package index, except those that the user's build constraints
-  /// exclude.
+  /// lists all published files of the pinned version that satisfy the user's build constraints.
   LockedBuildRequirement toolEntry(SourcePackage dependent, PinnedBuildRequirement pin) {
     List<InstallerBuildSettings.Constraint> constraints =
         dependent.installer().constraints(interpreter.markers());
@@ -81,8 +80,11 @@ public record LockEntryFactory(
         Optional.empty());
   }
 
-  /// Lists the files that the package index has for a pinned build tool. Files without a hash are
-  /// skipped. The exception is `installedWheel`, whose hash was computed locally.
+  /// Lists a build tool's wheels and sdists on the package index, skipping files whose hash is
+  /// unknown.
+  ///
+  /// @param installedWheel the wheel that was downloaded, so its hash is known even if the index
+  ///   omits it
   private static List<DistributionFile> listIndexFiles(
       PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
     return index.listFiles(pin.name()).stream()

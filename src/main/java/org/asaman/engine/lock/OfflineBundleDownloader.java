@@ -20,7 +20,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.WheelDownloadPlan;
@@ -76,7 +76,7 @@ public final class OfflineBundleDownloader {
     List<PackageBuildPlan> requestedPackages = plan.packages();
     List<WheelDownloadPlan> publishedWheels = plan.publishedWheels();
     BuildSettings settings = plan.request().settings();
-    BuildPinSource.Locked pinSource = requestedPackages.getFirst().lockedPins().orElseThrow();
+    PinnedVersionsOrigin.Locked pinSource = requestedPackages.getFirst().lockedPins().orElseThrow();
 
     List<PackageBuildPlan> packages = new ArrayList<>(requestedPackages);
     Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
@@ -89,7 +89,7 @@ public final class OfflineBundleDownloader {
     }
     pins.removeIf(pin -> lock.requirement(pin.release()).isSourceOnly());
     if (settings.buildsToolsFromSource()) {
-      pins.removeIf(pin -> lock.requirement(pin.release()).binaryOrigin().isEmpty());
+      pins.removeIf(pin -> lock.requirement(pin.release()).prebuiltWheelReason().isEmpty());
     }
     List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
     packages.forEach(packagePlan -> queueSourceFetches(packagePlan, fetches));

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
@@ -20,7 +20,7 @@ import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
-import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -32,8 +32,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 
-/// Creates `pyproject.build.toml`, which pins the tools for building a local project's sdist and
-/// wheel. The lock has no hash of the project's source, so it stays valid for later commits.
+/// Creates `pyproject.build.toml`, the lock file that pins a local project's build tools. The file
+/// does not pin the project's source code, so it stays valid for later commits.
 public record ProjectLocker(
     TargetSystem target,
     ProjectSdistBuilder sdistBuilder,
@@ -112,11 +112,11 @@ public record ProjectLocker(
       ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
-    // In a non-hermetic build, the pinned build tools stay valid if only the compilers have
-    // changed.
+    // A change of compilers alone does not invalidate the pinned build tools, except with
+    // --hermetic.
     if (!lock.isValidWithToolchain(target.toolchain())
-        || LockFreshness.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
-            .anyMatch(difference -> difference.reason() != LockFreshness.Reason.TOOLCHAIN)) {
+        || BuildLockStalenessReport.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
+            .anyMatch(difference -> difference.reason() != BuildLockStalenessReport.Reason.TOOLCHAIN)) {
       return false;
     }
     try {
@@ -130,7 +130,7 @@ public record ProjectLocker(
     }
   }
 
-  private BackendRequirements queryBackend(ProjectSdist projectSdist) throws InterruptedException {
+  private BackendRequirements queryBackend(LocalProjectSdist projectSdist) throws InterruptedException {
     SourcePackage sdist = sdistBuilder.sourcePreparer().prepare(projectSdist.wheelPlan());
     BuildFrontend.Attempt wheelAttempt =
         frontend.queryRequirements(

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.build.output.WheelOutputHandler;
+import org.asaman.engine.build.output.ValidatingWheelWriter;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
@@ -22,7 +22,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.WheelDownloadPlan;
@@ -78,7 +78,7 @@ public final class RequirementsLocker {
     }
 
     upgradeReusedEntries();
-    List<WheelOutputHandler.PendingOutcome> pendingOutcomes = new ArrayList<>();
+    List<ValidatingWheelWriter.PendingOutcome> pendingOutcomes = new ArrayList<>();
     results.forEach(result -> result.outcome().ifPresent(pendingOutcomes::add));
     List<WheelDownloadPlan> downloadedWheels = new ArrayList<>();
     for (int i = 0; i < publishedPlans.size(); i++) {
@@ -88,7 +88,7 @@ public final class RequirementsLocker {
           .get(i)
           .problem()
           .ifPresent(problem ->
-              pendingOutcomes.add(() -> WheelOutputHandler.downloadFailure(wheel, problem)));
+              pendingOutcomes.add(() -> ValidatingWheelWriter.downloadFailure(wheel, problem)));
       if (file.isPresent() && builds.buildPlan().publishedWheels().contains(wheel)) {
         downloadedWheels.add(new WheelDownloadPlan(wheel.line(), file, wheel.lockFile()));
       }
@@ -102,8 +102,8 @@ public final class RequirementsLocker {
         builds.output().finish(pendingOutcomes, downloadedWheels, jobs));
   }
 
-  /// Applies `--upgrade` to the conda packages (compilers and libraries) of the entries copied from
-  /// the old lock. Their Python build requirements stay the same, so no build backend has to run.
+  /// Applies `--upgrade` to the entries that were copied from the previous build lock. Only their
+  /// compilers and native libraries are upgraded, which does not require running a build backend.
   private void upgradeReusedEntries() throws InterruptedException {
     List<LockedPackage> entries =
         packages.values().stream()
@@ -163,9 +163,9 @@ public final class RequirementsLocker {
         .withPublishedWheels(publishedWheels);
   }
 
-  /// Finds the build tools that must be built from source but are not in `packages` yet. If the old
-  /// lock has a valid entry for such a tool, copies the entry into `packages`. Returns build plans
-  /// for the other tools.
+  /// Returns build plans for the tools that must be built from source and have no lock entry yet.
+  /// If the previous build lock has a valid entry for a tool, reuses that entry instead of planning
+  /// a build.
   private List<PackageBuildPlan> planUnpinnedTools() {
     Map<Release, PackageBuildPlan> unpinnedTools = new LinkedHashMap<>();
     Deque<LockedPackage> queue = new ArrayDeque<>(packages.values());
@@ -197,9 +197,11 @@ public final class RequirementsLocker {
     return List.copyOf(unpinnedTools.values());
   }
 
-  /// Returns true if a build tool is itself built from an sdist, and so needs its own package entry
-  /// in the build lock. A tool inside the user's project gets no entry, because its source changes
-  /// with every commit.
+  /// Returns true if the build lock needs a `[[packages]]` entry that says how to build this tool
+  /// from source.
+  ///
+  /// Returns false if the tool's source is part of the user's project. That source changes with
+  /// every commit, so it cannot be pinned.
   private boolean needsPackageEntry(Release tool) {
     if (!requirement(tool).isSourceOnly()) {
       return plan.fromSource() && !plan.config().allowBinary().contains(tool.name());
@@ -232,7 +234,7 @@ public final class RequirementsLocker {
             sdistHashes(release),
             plan.config(),
             requirement.files().stream().findFirst().filter(_ -> requirement.isSourceOnly())),
-        new BuildPinSource.None(),
+        new PinnedVersionsOrigin.None(),
         plan.unlockedPlan().inputs().getFirst().installer());
   }
 }

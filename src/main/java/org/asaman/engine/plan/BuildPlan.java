@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.PackageSelection;
@@ -28,16 +28,16 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 public record BuildPlan(
     BuildRequest request,
     TargetSystem system,
-    IndexOptions indexOptions,
-    List<ApplicableRequirements> inputs,
+    PackageIndexOptions indexOptions,
+    List<RequirementsForInterpreter> inputs,
     List<PackageBuildPlan> packages,
     List<WheelDownloadPlan> publishedWheels,
     List<LocalProjectBuildPlan> projects) {
   static BuildPlan withoutPackages(
       BuildRequest request,
       TargetSystem system,
-      IndexOptions indexOptions,
-      List<ApplicableRequirements> inputs) {
+      PackageIndexOptions indexOptions,
+      List<RequirementsForInterpreter> inputs) {
     return new BuildPlan(request, system, indexOptions, inputs, List.of(), List.of(), List.of());
   }
 
@@ -67,11 +67,10 @@ public record BuildPlan(
     return system.python();
   }
 
-  /// Returns the allowed patch releases of this plan's Python version, such as `3.13.2` for 3.13.
-  /// These are the newest patch release, followed by any that the user lists in the `python`
-  /// setting.
+  /// Returns the exact Python versions that the user's settings allow for this plan. For Python
+  /// 3.13, these are the newest 3.13.x and every 3.13.x in the `python` setting.
   ///
-  /// The list is empty unless `[tool.asaman.sync]` enables hermetic builds.
+  /// Only `asaman sync` in hermetic mode restricts the exact version. Otherwise the list is empty.
   public List<String> configuredPythonVersions() {
     String minor = python().name().minor();
     return request
@@ -91,8 +90,8 @@ public record BuildPlan(
         .toList();
   }
 
-  /// Returns this plan's Python for display: the path of its executable, or its version and
-  /// platform. Used when one command builds for several Pythons.
+  /// Returns a label for this plan's Python in messages. The label is normally the executable's
+  /// path. When cross-compiling, it is the target's Python version and platform.
   public String pythonDisplayName() {
     return system.toolPython().equals(python())
         ? python().executable().toString()
@@ -101,7 +100,7 @@ public record BuildPlan(
 
   /// Returns the asaman settings of each requirements file.
   public List<ProjectConfig> configs() {
-    return inputs.stream().map(ApplicableRequirements::config).toList();
+    return inputs.stream().map(RequirementsForInterpreter::config).toList();
   }
 
   /// Returns the version specifier of each required package, such as `==1.16.0` for `six`. A URL or

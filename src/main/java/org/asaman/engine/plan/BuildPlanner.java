@@ -16,19 +16,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
@@ -46,21 +46,20 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 
-/// Turns a [BuildRequest] into build plans. It chooses the Python and compilers, selects the
-/// requirements for that Python, and looks up each package's locked build tools. Planning builds
-/// nothing.
+/// Turns a [BuildRequest] into build plans. Chooses the Python and compilers, evaluates the
+/// requirements' markers, and looks up each package's build tools in the build lock.
 public record BuildPlanner(
-    ProcessWideBuildContext context,
-    InputFileCache inputFiles,
+    SharedBuildResources context,
+    ParsedProjectFileCache inputFiles,
     TargetSystemFactory systemFactory,
     ProgressListener listener) {
   public BuildPlanner(
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       GroupAndExtraSelection selection,
       ProgressListener listener) {
     this(
         context,
-        new InputFileCache(context.environment(), selection),
+        new ParsedProjectFileCache(context.environment(), selection),
         new TargetSystemFactory(context, listener),
         listener);
   }
@@ -70,8 +69,10 @@ public record BuildPlanner(
     return createDrafts(request).stream().map(this::completeDraft).toList();
   }
 
-  /// Returns draft plans, whose requirements are not yet looked up in asaman's lock files. A draft
-  /// is enough to detect that nothing has changed since the last run. [#completeDraft] finishes it.
+  /// Returns draft build plans, which still lack the pinned versions from asaman's lock files.
+  ///
+  /// The caller can use a draft to check whether the previous run's wheels are up to date. If a
+  /// build is needed, [#completeDraft] adds the pinned versions.
   public List<BuildPlan> createDrafts(BuildRequest request) {
     List<ToolchainRequest> hermeticToolchains =
         toolchainPlanner(request).selectHermetic(inputFiles.loadBundle(request, context.store()));
@@ -91,21 +92,21 @@ public record BuildPlanner(
     if (plan.request().sdists().isEmpty()) {
       return plan;
     }
-    InstallerConfig installer = readInstallerConfig(plan, Path.of(""));
+    PackageManagerBuildConfig installer = readInstallerConfig(plan, Path.of(""));
     return plan.withPackages(
         plan.request().sdists().stream()
             .map(file ->
                 new PackageBuildPlan(
                     new SdistFetchRequest.LocalFile(file, installer.config()),
-                    new BuildPinSource.None(),
+                    new PinnedVersionsOrigin.None(),
                     installer))
             .toList(),
         List.of(),
         List.of());
   }
 
-  /// Finishes a draft from [#createDrafts] by adding a plan for each requirement and each local
-  /// project.
+  /// Completes a draft build plan by adding the packages from the requirements files, and the local
+  /// projects.
   public BuildPlan completeDraft(BuildPlan plan) {
     BuildRequest request = plan.request();
     if (plan.isEmpty()) {
@@ -115,7 +116,7 @@ public record BuildPlanner(
     List<PackageBuildPlan> packages = new ArrayList<>();
     List<WheelDownloadPlan> publishedWheels = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
-    for (ApplicableRequirements input : plan.inputs()) {
+    for (RequirementsForInterpreter input : plan.inputs()) {
       try {
         new RequirementsBuildPlanner(
                 input, inputFiles.lockOf(input.path()), plan.python(), request, bundleLock)
@@ -164,7 +165,7 @@ public record BuildPlanner(
 
   private LockUpdatePlan createLockPlan(BuildPlan plan, LockUpdateOptions updateOptions) {
     BuildRequest request = plan.request();
-    InputFileCache.LazyLock oldLock = inputFiles.locks(request).getFirst();
+    ParsedProjectFileCache.LazyLock oldLock = inputFiles.locks(request).getFirst();
     if (!request.projects().isEmpty()) {
       Path folder = request.projects().getFirst();
       return LockUpdatePlan.ofProject(
@@ -175,11 +176,12 @@ public record BuildPlanner(
         plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
-  /// Combines the plans of individual packages into a build plan for one Python and platform. The
-  /// build lock determines the Python and compilers to use.
+  /// Creates the plan for `asaman sync` on one Python version and platform. The plan builds
+  /// `packages` and downloads `publishedWheels`. It uses the Python and compilers that the build
+  /// lock pins, if any.
   public BuildPlan planSync(
       BuildRequest request,
-      ApplicableRequirements input,
+      RequirementsForInterpreter input,
       BuildLock lock,
       List<PackageBuildPlan> packages,
       List<WheelDownloadPlan> publishedWheels) {
@@ -199,14 +201,14 @@ public record BuildPlanner(
     return plan.withPackages(packages, publishedWheels, List.of());
   }
 
-  /// Creates the plan for `asaman verify` to rebuild wheels that asaman built earlier.
+  /// Plans how `asaman verify` rebuilds wheels that asaman built earlier.
   ///
-  /// @param inputs the requirements files, which supply the index options
-  /// @param projectLock present if the wheels were built from the project in the current folder.
-  ///   The plan then builds that folder instead of `packages`
+  /// @param inputs the requirements files from which to take options such as `--index-url`
+  /// @param projectLock the build lock of the project in the current folder. Pass it to rebuild
+  ///   that project, or pass empty to rebuild dependencies
   public BuildPlan planRebuild(
       BuildRequest request,
-      List<ApplicableRequirements> inputs,
+      List<RequirementsForInterpreter> inputs,
       List<PackageBuildPlan> packages,
       Optional<BuildLock> projectLock) {
     List<Path> folders =
@@ -214,11 +216,11 @@ public record BuildPlanner(
     BuildPlan basePlan =
         createBasePlan(
             request.withOnlyInputs(
-                inputs.stream().map(ApplicableRequirements::path).toList(), List.of()),
+                inputs.stream().map(RequirementsForInterpreter::path).toList(), List.of()),
             systemFactory.openUnpinned(request).getFirst(),
             inputs);
-    // Set up the toolchain first, because it provides the Python of a hermetic build. Planning then
-    // checks that the build lock was created for that Python.
+    // With `--hermetic`, Python is part of the toolchain. Select the toolchain first, because a
+    // later step compares its Python version with the one in the build lock.
     Optional<ToolchainRequest> toolchain =
         folders.isEmpty()
             ? ToolchainPlanner.selectForPlan(basePlan.withPackages(packages, List.of(), List.of()))
@@ -239,17 +241,19 @@ public record BuildPlanner(
   }
 
   /// Returns a plan for each Python that `asaman verify` may use to rebuild published wheels. The
-  /// plans contain no packages, because the verifier sets up each rebuild later.
+  /// plans list no packages yet, because `asaman verify` decides later which ones to rebuild.
   public List<BuildPlan> planVerification(
       BuildRequest request, VerificationPythonFinder.Scope pythonScope) {
     return planVerification(request, pythonScope, system -> selectInputs(request, system));
   }
 
-  /// Returns a build plan for each Python that `asaman verify` may use. The index options come from
-  /// an already parsed requirements file.
+  /// Returns one build plan for each Python interpreter that `asaman verify` may rebuild wheels
+  /// with.
+  ///
+  /// @param input the requirements file that supplies options such as `--index-url`
   public List<BuildPlan> planVerification(
       BuildRequest request,
-      ApplicableRequirements input,
+      RequirementsForInterpreter input,
       VerificationPythonFinder.Scope pythonScope) {
     return planVerification(
         request.withOnlyInputs(List.of(), List.of()),
@@ -270,16 +274,16 @@ public record BuildPlanner(
         .toList();
   }
 
-  /// Returns a plan that has the requirements and index options, but no packages to build. It uses
-  /// the Python of this machine or of the `--root` image.
+  /// Reads the requirements and index options into a plan, without scheduling any builds. The plan
+  /// uses an already installed Python, from this machine or from the image given with `--root`.
   public BuildPlan planWithoutPackages(BuildRequest request) {
     return selectInputs(request, systemFactory.openUnpinned(request).getFirst());
   }
 
-  /// Finds the build locks that a `--hermetic` build needs but that do not exist yet. Without them,
-  /// others could not reproduce the wheels.
+  /// Finds the build locks that must be created before a `--hermetic` build, so that other people
+  /// can reproduce the wheels.
   ///
-  /// @return a map from each missing lock's path to the request for creating that lock
+  /// @return the path of each missing lock file, mapped to the request that creates it
   public Map<Path, BuildRequest> findMissingLocks(BuildRequest request) {
     if (!request.settings().toolchain().hermetic() || request.lockRequiredBy().isPresent()) {
       return Map.of();
@@ -324,8 +328,9 @@ public record BuildPlanner(
       lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
       Set<ProjectName> lockedNames =
           lockedReleases.stream().map(Release::name).collect(Collectors.toSet());
-      // The build lock omits the project itself, and dependencies for unselected groups or
-      // platforms. Settings for those packages are not a mistake, so do not warn about them.
+      // Some packages are expected to be missing from the build lock: the project itself, and
+      // dependencies of other groups or platforms. Exempt them from the warning below about unused
+      // settings.
       Set<ProjectName> unlockedNames =
           Stream.concat(
                   FirstPartyProjectDetector.readName(file.resolveSibling("")).stream(),
@@ -376,7 +381,7 @@ public record BuildPlanner(
   /// Returns clients for the package indexes that the input files specify. Works even if the target
   /// Python is not installed.
   public PackageIndexClients indexClients(
-      BuildRequest request, List<ApplicableRequirements> inputs) {
+      BuildRequest request, List<RequirementsForInterpreter> inputs) {
     return PackageIndexClients.of(
         createBasePlan(request, systemFactory.openHost(request), inputs), context, listener);
   }
@@ -384,7 +389,7 @@ public record BuildPlanner(
   /// Returns the package index clients for a hermetic build. Can be called before the build's
   /// Python has been downloaded.
   public PackageIndexClients hermeticIndexClients(
-      BuildRequest request, List<ApplicableRequirements> inputs, Map<String, String> markers) {
+      BuildRequest request, List<RequirementsForInterpreter> inputs, Map<String, String> markers) {
     return systemFactory.indexClients(
         createBasePlan(request, systemFactory.openHost(request), inputs, markers),
         Optional.empty());
@@ -395,8 +400,10 @@ public record BuildPlanner(
     return systemFactory.condaProvider(planForCondaClient(request));
   }
 
-  /// Returns a supplier that resolves the conda packages common to all builds, such as Python. It
-  /// covers only the request's first Python and platform. Any thread may call the supplier.
+  /// Returns a task that resolves the conda packages shared by all builds. The task can run on any
+  /// thread.
+  ///
+  /// If several Pythons or platforms are requested, only the first is used.
   public Supplier<PinnedToolchain> toolchainResolver(
       BuildRequest request, CondaToolchainProvider condaProvider) {
     ToolchainRequest toolchain =
@@ -430,7 +437,7 @@ public record BuildPlanner(
     List<DependencyFileReader.ParsedFile> parsedFiles =
         request.requirements().stream().map(inputFiles::parse).toList();
     inputFiles.validate(request);
-    IndexOptions indexOptions =
+    PackageIndexOptions indexOptions =
         resolveIndexOptions(
             request,
             hostSystem.python().markers(),
@@ -455,7 +462,7 @@ public record BuildPlanner(
   }
 
   private BuildPlan createBasePlan(
-      BuildRequest request, TargetSystem system, List<ApplicableRequirements> inputs) {
+      BuildRequest request, TargetSystem system, List<RequirementsForInterpreter> inputs) {
     return createBasePlan(request, system, inputs, system.python().markers());
   }
 
@@ -466,23 +473,23 @@ public record BuildPlanner(
   private BuildPlan createBasePlan(
       BuildRequest request,
       TargetSystem system,
-      List<ApplicableRequirements> inputs,
+      List<RequirementsForInterpreter> inputs,
       Map<String, String> markers) {
-    IndexOptions indexOptions =
+    PackageIndexOptions indexOptions =
         resolveIndexOptions(
             request,
             markers,
-            inputs.stream().map(ApplicableRequirements::file).toList(),
+            inputs.stream().map(RequirementsForInterpreter::file).toList(),
             inputs.stream().flatMap(input -> input.lines().stream()).toList());
     return BuildPlan.withoutPackages(request, system, indexOptions, inputs);
   }
 
-  private IndexOptions resolveIndexOptions(
+  private PackageIndexOptions resolveIndexOptions(
       BuildRequest request,
       Map<String, String> markers,
       List<RequirementsFile> requirementsFiles,
       List<RequirementLine> lines) {
-    IndexOptions indexOptions =
+    PackageIndexOptions indexOptions =
         request
             .index()
             .forSdists(
@@ -492,13 +499,13 @@ public record BuildPlanner(
         .packages()
         .syncSettings()
         .map(syncSettings ->
-            new OutputFolderExcluder(syncSettings.output(), lines).restrict(indexOptions))
+            new PackageSourceFilter(syncSettings.output(), lines).restrict(indexOptions))
         .orElse(indexOptions);
   }
 
   /// Reads the pip or uv settings of a project folder, and warns about any that asaman ignores.
-  private InstallerConfig readInstallerConfig(BuildPlan plan, Path folder) {
-    InstallerConfig installer =
+  private PackageManagerBuildConfig readInstallerConfig(BuildPlan plan, Path folder) {
+    PackageManagerBuildConfig installer =
         InstallerConfigReader.readForProject(
             folder, context.environment(), plan.python().markers());
     installer.warnings().forEach(listener::warn);
@@ -507,11 +514,10 @@ public record BuildPlanner(
 
   /// Tells the user which packages and settings in the input files are being ignored.
   private void reportOmissions(BuildPlan plan) {
-    List<ApplicableRequirements> inputs = plan.inputs();
+    List<RequirementsForInterpreter> inputs = plan.inputs();
     inputs.forEach(input -> input.installer().warnings().forEach(listener::warn));
     if (plan.request().packages().isSynced()) {
-      // Skip the remaining notes: `asaman sync` already listed the omitted packages when the user
-      // chose what to sync.
+      // `asaman sync` has already told the user which packages are skipped.
       return;
     }
     inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));

@@ -15,7 +15,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.LockfileIndexAssigner;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -27,7 +27,7 @@ final class ConfiguredIndexCollector {
   static List<ConfiguredPackageIndex> collect(
       BuildRequest request,
       List<RequirementLine> lines,
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       Map<String, String> markers) {
     if (request.index().noIndex() || request.bundle().isPresent()) {
       return List.of();
@@ -57,8 +57,8 @@ final class ConfiguredIndexCollector {
         lines);
   }
 
-  /// Returns true if the index URL points to this `asaman serve` process. Projects list the server
-  /// as their index, and it must not send requests to itself.
+  /// Returns true if the index URL points to this `asaman serve` process. Such an index must be
+  /// skipped, or the server would send requests to itself.
   private static boolean isThisServer(
       ConfiguredPackageIndex configuredIndex, OptionalInt serverPort) {
     return configuredIndex

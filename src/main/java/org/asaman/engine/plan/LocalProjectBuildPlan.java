@@ -5,32 +5,32 @@ import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 
-/// A local project folder to build.
+/// The plan for building a local project folder.
 ///
-/// @param lock the project's build lock for the current Python, if there is one
-/// @param cutoff the `--exclude-newer` date in asaman's lock file, even if that file was created
-///   for another Python
-/// @param strict true to fail, rather than warn, when a pinned build input cannot be validated
+/// @param lock the project's build lock; empty unless it covers the current Python version
+/// @param cutoff the `--exclude-newer` date saved in the build lock. The date applies to every
+///   Python version
+/// @param strict true to fail, rather than warn, if an entry in the build lock cannot be validated
 public record LocalProjectBuildPlan(
     Path folder,
-    InstallerConfig installer,
+    PackageManagerBuildConfig installer,
     Optional<BuildLock> lock,
     Optional<ExcludeNewerCutoff> cutoff,
     boolean strict) {
-  public static LocalProjectBuildPlan unlocked(Path folder, InstallerConfig installer) {
+  public static LocalProjectBuildPlan unlocked(Path folder, PackageManagerBuildConfig installer) {
     return forLocking(folder, installer, Optional.empty());
   }
 
   /// Creates the plan for running `asaman lock` on a project. Versions in `oldLock` are kept where
   /// possible.
   static LocalProjectBuildPlan forLocking(
-      Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
+      Path folder, PackageManagerBuildConfig installer, Optional<BuildLock> oldLock) {
     return new LocalProjectBuildPlan(
         folder, installer, oldLock, Optional.empty(), /* strict= */ false);
   }

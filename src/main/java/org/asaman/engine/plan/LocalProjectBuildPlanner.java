@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -16,26 +16,27 @@ import org.asaman.formats.problem.AsamanException;
 /// Plans the build of a local project folder. Checks that the project's build lock matches the
 /// current Python and build options.
 record LocalProjectBuildPlanner(
-    BuildPlan buildPlan, InputFileCache inputFiles, ProgressListener listener) {
+    BuildPlan buildPlan, ParsedProjectFileCache inputFiles, ProgressListener listener) {
   /// Plans a build, using the project's build lock if it has one.
   ///
-  /// @param lockRequiredBy the option or command that makes the lock mandatory, if any
+  /// @param lockRequiredBy if present, a missing build lock is an error. The value is the option or
+  ///   command to name in the error message
   LocalProjectBuildPlan planBuild(
-      Path folder, InstallerConfig installer, Optional<String> lockRequiredBy) {
+      Path folder, PackageManagerBuildConfig installer, Optional<String> lockRequiredBy) {
     return plan(folder, installer, lockRequiredBy, /* strict= */ false);
   }
 
   /// Plans a rebuild for `asaman verify`. The project must have a build lock. The rebuild fails if
   /// a locked build tool cannot be verified, for example because the index is down.
-  LocalProjectBuildPlan planVerification(Path folder, InstallerConfig installer) {
+  LocalProjectBuildPlan planVerification(Path folder, PackageManagerBuildConfig installer) {
     return plan(folder, installer, Optional.of("asaman verify"), /* strict= */ true);
   }
 
   private LocalProjectBuildPlan plan(
-      Path folder, InstallerConfig installer, Optional<String> lockRequiredBy, boolean strict) {
+      Path folder, PackageManagerBuildConfig installer, Optional<String> lockRequiredBy, boolean strict) {
     BuildSettings settings = buildPlan.request().settings();
     PythonInterpreter python = buildPlan.python();
-    InputFileCache.LazyLock lockFile = inputFiles.lockOfProject(folder);
+    ParsedProjectFileCache.LazyLock lockFile = inputFiles.lockOfProject(folder);
     Path file = lockFile.file().path();
     BuildLock lock = settings.isolation() ? lockFile.bestMatch(python).orElse(null) : null;
     if (lock == null) {
@@ -72,7 +73,7 @@ record LocalProjectBuildPlanner(
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);
       lock.pythonMismatchWarning(python).ifPresent(message -> listener.warn(file + " " + message));
-      LockFreshness freshness = LockFreshness.of(plan, python, settings);
+      BuildLockStalenessReport freshness = BuildLockStalenessReport.of(plan, python, settings);
       freshness.requireUsable(lockFile.file());
       freshness.warnings(file).forEach(listener::warn);
     } else if (lockRequiredBy.isPresent() || lock.toolchain().isPresent()) {

@@ -16,11 +16,11 @@ import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
+import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
@@ -29,11 +29,11 @@ import org.asaman.formats.requirements.RequirementLine;
 /// Describes what `asaman lock` must resolve for one Python and platform, and what it can keep from
 /// the old build lock.
 ///
-/// @param unlockedPlan the packages whose build tools must be resolved
+/// @param unlockedPlan the build plan for the packages whose build tools are not locked yet
 /// @param fromSource true if build tools are built from source
-/// @param lockedPackages the user's dependencies that are already locked
-/// @param retainedEntries all entries of the old build lock that are still valid
-/// @param upgradeScope the conda packages to upgrade; only for hermetic builds
+/// @param lockedPackages the user's dependencies whose build tools are already locked
+/// @param retainedEntries the entries to keep from the old build lock
+/// @param upgradeScope selects the conda packages to upgrade; empty without `--hermetic`
 public record LockUpdatePlan(
     BuildPlan unlockedPlan,
     PinnedBuildInputsFile file,
@@ -43,17 +43,16 @@ public record LockUpdatePlan(
     SortedMap<Release, LockedPackage> retainedEntries,
     SortedMap<Release, LockedBuildRequirement> oldBuildRequirements,
     CachePolicy cachePolicy,
-    Optional<CondaUpgradeScope> upgradeScope) {
-  /// Returns a plan for the packages that can start building before the update of the build lock
-  /// has finished.
+    Optional<CondaPackageUpgradeFilter> upgradeScope) {
+  /// Returns a plan for the packages that can be built while the build lock is still being updated.
   ///
-  /// A package must wait if its pinned versions may still change. That is the case if one of its
-  /// native libraries is being upgraded, or one of its build tools is built from source.
+  /// Leaves out packages whose build inputs may still change: those with a native library that is
+  /// being upgraded, or with a build tool that is built from source.
   public BuildPlan planEarlyBuilds(Predicate<RequirementLine> requirementFilter) {
     Stream<PackageBuildPlan> readyPackages =
         lockedPackages.stream()
             .filter(plan -> {
-              BuildPinSource.Locked pins = plan.lockedPins().orElseThrow();
+              PinnedVersionsOrigin.Locked pins = plan.lockedPins().orElseThrow();
               return upgradeScope.filter(scope -> scope.mayChange(pins.entry())).isEmpty()
                   && pins.entry().buildRequirements().stream()
                       .noneMatch(tool -> pins.lock().requirement(tool).isSourceOnly());
@@ -74,8 +73,8 @@ public record LockUpdatePlan(
   static LockUpdatePlan ofProject(
       BuildPlan plan,
       Path folder,
-      InstallerConfig installer,
-      InputFileCache.LazyLock lockFile,
+      PackageManagerBuildConfig installer,
+      ParsedProjectFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions) {
     throwUsageIf(
         updateOptions.buildDeps().equals(Optional.of(BuildDepsMode.SOURCE)),
@@ -104,20 +103,20 @@ public record LockUpdatePlan(
 
   static LockUpdatePlan ofRequirements(
       BuildPlan plan,
-      InputFileCache.LazyLock lockFile,
+      ParsedProjectFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions,
       boolean fromSource) {
-    ApplicableRequirements input = plan.inputs().getFirst();
-    Optional<LockFreshness> freshness =
+    RequirementsForInterpreter input = plan.inputs().getFirst();
+    Optional<BuildLockStalenessReport> freshness =
         (updateOptions.upgradeAll()
                 ? Optional.<MultiTargetBuildLock>empty()
                 : lockFile.contentForUpdate().get())
             .map(lock ->
-                LockFreshness.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
-    Optional<BuildLock> oldLock = freshness.map(LockFreshness::lock);
-    Optional<LockFreshness> freshnessIfReusable =
+                BuildLockStalenessReport.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
+    Optional<BuildLock> oldLock = freshness.map(BuildLockStalenessReport::lock);
+    Optional<BuildLockStalenessReport> freshnessIfReusable =
         freshness.filter(lockFreshness ->
-            !lockFreshness.has(LockFreshness.Reason.PYTHON)
+            !lockFreshness.has(BuildLockStalenessReport.Reason.PYTHON)
                 && lockFreshness.lock().isValidWithToolchain(plan.system().toolchain()));
     ProjectConfig config =
         oldLock
@@ -125,8 +124,9 @@ public record LockUpdatePlan(
             .orElse(input.config())
             .withSeedsAndAllowBinary(updateOptions.seeds(), updateOptions.allowBinary());
 
-    // Keep the up-to-date entries of the old build lock. Drop an entry if one of its build tools
-    // comes from a folder or from Git, because that tool's version is unknown until it is built.
+    // Reuse the up-to-date entries of the old build lock. A build tool from a folder or from Git
+    // has no known version until it is built, so packages that need such a tool are always locked
+    // again.
     SortedMap<Release, LockedPackage> retainedEntries = new TreeMap<>();
     freshnessIfReusable.stream()
         .flatMap(lockFreshness -> lockFreshness.upToDateEntries().stream())
@@ -156,9 +156,9 @@ public record LockUpdatePlan(
                         lockFreshness -> lockFreshness.publishedWheels().get(line)),
                 Optional.of(lockFile.file())));
       } else {
-        Optional<BuildPinSource.Locked> pins =
+        Optional<PinnedVersionsOrigin.Locked> pins =
             oldEntry.map(
-                entry -> new BuildPinSource.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
+                entry -> new PinnedVersionsOrigin.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
         List<PackageBuildPlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
         plans.add(PackageBuildPlan.of(line, config, pins, input.installer()));
       }
@@ -179,7 +179,7 @@ public record LockUpdatePlan(
             .toolchain()
             .filter(toolchain -> toolchain.spec().isHermetic() && updateOptions.isUpgrade())
             .map(toolchain ->
-                new CondaUpgradeScope(
+                new CondaPackageUpgradeFilter(
                     updateOptions.upgrades(), updateOptions.bundledLibraries(), toolchain)));
   }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -16,30 +16,30 @@ import org.asaman.formats.requirements.RequirementLine;
 /// Describes one package to build: where to get its sdist, and where the versions of its build
 /// tools come from.
 public record PackageBuildPlan(
-    SdistFetchRequest sdistRequest, BuildPinSource pins, InstallerConfig installer) {
+    SdistFetchRequest sdistRequest, PinnedVersionsOrigin pins, PackageManagerBuildConfig installer) {
   public PackageBuildPlan(
       SdistFetchRequest sdistRequest,
-      Optional<BuildPinSource.Locked> lockedPins,
-      InstallerConfig installer) {
+      Optional<PinnedVersionsOrigin.Locked> lockedPins,
+      PackageManagerBuildConfig installer) {
     this(
         sdistRequest,
-        lockedPins.map(BuildPinSource.class::cast).orElseGet(BuildPinSource.None::new),
+        lockedPins.map(PinnedVersionsOrigin.class::cast).orElseGet(PinnedVersionsOrigin.None::new),
         installer);
   }
 
   public static PackageBuildPlan of(
       RequirementLine line,
       ProjectConfig config,
-      Optional<BuildPinSource.Locked> lockedPins,
-      InstallerConfig installer) {
+      Optional<PinnedVersionsOrigin.Locked> lockedPins,
+      PackageManagerBuildConfig installer) {
     SdistFetchRequest sdistRequest =
         new SdistFetchRequest.FromRequirement(
             line, config, lockedPins.map(pins -> pins.entry().sdist()));
     return new PackageBuildPlan(sdistRequest, lockedPins, installer);
   }
 
-  public Optional<BuildPinSource.Locked> lockedPins() {
-    return pins instanceof BuildPinSource.Locked lockedPins
+  public Optional<PinnedVersionsOrigin.Locked> lockedPins() {
+    return pins instanceof PinnedVersionsOrigin.Locked lockedPins
         ? Optional.of(lockedPins)
         : Optional.empty();
   }
@@ -47,18 +47,18 @@ public record PackageBuildPlan(
   /// Returns a plan to build one of this package's build tools from source. The tool must have an
   /// entry in the same lock file.
   public PackageBuildPlan planBuildTool(Release release) {
-    BuildPinSource.Locked dependentPins = lockedPins().orElseThrow();
+    PinnedVersionsOrigin.Locked dependentPins = lockedPins().orElseThrow();
     LockedPackage entry = Objects.requireNonNull(dependentPins.lock().packages().get(release));
     return new PackageBuildPlan(
         new SdistFetchRequest.BuildTool(release, List.of(), installer.config(), entry.source()),
-        new BuildPinSource.Locked(dependentPins.pinFile(), dependentPins.lock(), entry),
+        new PinnedVersionsOrigin.Locked(dependentPins.pinFile(), dependentPins.lock(), entry),
         installer);
   }
 
-  /// Returns the pinned compilers for this package, taken from the lock file or from the
-  /// `.build.json` of an earlier build.
+  /// Returns the exact compiler versions for building this package. They come from the build lock,
+  /// or from the record of an earlier build (`.build.json`).
   public Optional<PinnedToolchain> toolchain() {
-    return pins instanceof BuildPinSource.Recorded recordedPins
+    return pins instanceof PinnedVersionsOrigin.Recorded recordedPins
         ? recordedPins.toolchain()
         : lockedPins().flatMap(lockedPins -> lockedPins.lock().toolchain());
   }
@@ -67,9 +67,9 @@ public record PackageBuildPlan(
   /// the build lock. Other packages use the user's current settings.
   public InstallerBuildSettings installerSettings(ProjectName name) {
     return switch (pins) {
-      case BuildPinSource.Locked lockedPins -> lockedPins.entry().installer();
-      case BuildPinSource.Project project -> project.plan().installerSettings();
-      case BuildPinSource.None _, BuildPinSource.Recorded _ -> installer.forPackage(name);
+      case PinnedVersionsOrigin.Locked lockedPins -> lockedPins.entry().installer();
+      case PinnedVersionsOrigin.Project project -> project.plan().installerSettings();
+      case PinnedVersionsOrigin.None _, PinnedVersionsOrigin.Recorded _ -> installer.forPackage(name);
     };
   }
 }

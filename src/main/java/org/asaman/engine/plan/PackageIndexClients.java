@@ -8,27 +8,27 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 
-/// Holds two package index clients: one for sdists and one for build tools. Both read pip's
-/// configuration on first use.
+/// Holds two package index clients: `sdistIndex` downloads sdists, and `toolIndex` downloads build
+/// tools such as setuptools. Both read pip's configuration on first use.
 ///
-/// @param configuration the index settings for downloading build tools
+/// @param configuration the configuration of `toolIndex`
 public record PackageIndexClients(
     PackageIndexClient sdistIndex,
     PackageIndexClient toolIndex,
     Lazy<IndexConfiguration> configuration,
     UvRunner uv) {
   public static PackageIndexClients of(
-      BuildPlan plan, ProcessWideBuildContext context, ProgressListener listener) {
+      BuildPlan plan, SharedBuildResources context, ProgressListener listener) {
     return of(plan, hostPython(plan), context, listener);
   }
 
-  /// Returns the plan's Python if it is installed on this machine, and empty if it is inside an
-  /// image. pip's per-interpreter configuration is read only for an installed Python.
+  /// Returns the Python installation whose `pip.conf` should be read. Returns empty if the build's
+  /// Python is inside a container image.
   static Optional<PythonInterpreter> hostPython(BuildPlan plan) {
     return Optional.of(plan.python()).filter(python -> python.context().isHost());
   }
@@ -36,9 +36,9 @@ public record PackageIndexClients(
   static PackageIndexClients of(
       BuildPlan plan,
       Optional<PythonInterpreter> python,
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       ProgressListener listener) {
-    Function<IndexOptions, PackageIndexClients> clientFactory =
+    Function<PackageIndexOptions, PackageIndexClients> clientFactory =
         options -> {
           Lazy<IndexConfiguration> configuration =
               new Lazy<>(() -> readConfiguration(python, options, context, listener));
@@ -55,7 +55,7 @@ public record PackageIndexClients(
               configuration,
               UvRunner.of(context.uv(), context.store(), configuration, context.environment()));
         };
-    IndexOptions toolIndexOptions =
+    PackageIndexOptions toolIndexOptions =
         plan.request().index().forBuildRequirements(plan.indexOptions());
     PackageIndexClients toolClients = clientFactory.apply(toolIndexOptions);
     return toolIndexOptions.equals(plan.indexOptions())
@@ -71,8 +71,8 @@ public record PackageIndexClients(
   /// pip setting that asaman ignores.
   private static IndexConfiguration readConfiguration(
       Optional<PythonInterpreter> python,
-      IndexOptions options,
-      ProcessWideBuildContext context,
+      PackageIndexOptions options,
+      SharedBuildResources context,
       ProgressListener listener) {
     IndexConfiguration configuration =
         PipConfiguration.of(python, context.environment(), context.hostFileCache())

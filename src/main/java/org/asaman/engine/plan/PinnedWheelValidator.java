@@ -20,15 +20,17 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 
-/// Checks that asaman's lock pins the right wheel for an `only-binary` package: the best match for
-/// the Python and platform. Checking the hash against `uv.lock` is not enough, because that file
-/// lists the wheels of all platforms.
+/// Checks that the build lock pins the right published wheel for an `only-binary` package. The
+/// right wheel is the one that best matches the locked Python version and platform.
+///
+/// Finding the wheel's hash in `uv.lock` is not enough, because `uv.lock` lists the wheels of all
+/// platforms.
 public record PinnedWheelValidator(BuildLock lock, RequirementLine line, DistributionFile wheel) {
-  /// Returns true if the requirement allows this wheel's name and hash, and the wheel's tags fit
-  /// the locked Python and platform. This quick check needs no network and runs no Python.
+  /// Returns true if the wheel passes a quick offline check. Its name and hash must match the
+  /// requirement, and its tags must fit the build lock's Python and platform.
   boolean isPlausible() {
-    // Allow 32-bit wheels even if the lock names a 64-bit platform. A 32-bit Python on Linux
-    // reports the platform of its 64-bit kernel.
+    // A 32-bit Python on a 64-bit Linux kernel reports a 64-bit platform. A build lock for a 64-bit
+    // platform may therefore pin a 32-bit wheel.
     boolean mayBe32Bit =
         lock.hermeticToolchain().isEmpty() && wheel.filename().matches(".*_(i686|armv7l)\\.whl");
     return wheel.isPermittedBy(line)
@@ -38,8 +40,8 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
             .isPresent();
   }
 
-  /// Throws unless the pinned wheel is the best match for the build lock's Python and platform.
-  /// Compares its tags with those of the other published wheels that the requirement allows.
+  /// Throws if the pinned wheel does not fit the build lock's Python and platform. Also throws if
+  /// the requirement allows another published wheel whose tags fit better.
   ///
   /// @param pythons the interpreters on this machine, with the default one first
   public void requireBestMatch(
@@ -100,11 +102,10 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     }
   }
 
-  /// Returns true if the requirement lists hashes for several wheels, any of which could have been
-  /// pinned.
+  /// Returns true if the requirement lists the hashes of several wheels, so that asaman had a
+  /// choice when it wrote the build lock.
   ///
-  /// Returns false for a requirement without hashes. Its other wheels may not have existed yet when
-  /// the build lock was written.
+  /// Without hashes the result is false, because it is unknown which wheels existed at that time.
   private boolean hasAlternatives() {
     return line.target() instanceof RequirementTarget.Named && line.wheelHashes().size() > 1;
   }
@@ -114,10 +115,10 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
         && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
   }
 
-  /// Returns the supported wheel tags of each system that the build lock might target.
+  /// Returns the supported wheel tags of each system that the build lock may have been created for.
   ///
-  /// A hermetic build lock records its exact system. Other build locks do not, so this method
-  /// returns this machine's tags for every glibc or macOS version.
+  /// A build lock created with `--hermetic` names exactly one system. Otherwise the OS version is
+  /// unknown, so this method returns one set of tags per glibc or macOS version.
   private Stream<SupportedWheelTags> candidateTagSets(Supplier<List<PythonInterpreter>> pythons) {
     LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {

@@ -19,14 +19,14 @@ import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
-/// Finds the Python that a project uses, without running any executable from the project or from a
-/// virtual environment.
+/// Finds the Python that a project uses. Executables in the project or in a virtual environment are
+/// untrusted, so this class never runs them.
 ///
-/// @param inputs lock and requirements files; the first takes precedence
+/// @param inputs the project's lock files and requirements files, highest priority first
 public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environment) {
   /// Returns the environment variables to use when searching for Pythons. Virtual environments and
   /// project folders are removed from `PATH`, because their executables are untrusted.
@@ -40,12 +40,13 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 .collect(Collectors.joining(File.pathSeparator)));
   }
 
-  /// Returns the default Python: the base interpreter of the active virtual environment, or else
-  /// `python3`. An executable inside the project or a virtual environment is untrusted, and is
-  /// never returned.
+  /// Returns the Python that the active virtual environment was created from, or `python3` as a
+  /// fallback.
+  ///
+  /// For safety, never returns an executable that lies inside the project or a virtual environment.
   String defaultExecutable() {
     return findActiveVenvPython()
-        .map(RealPath::of)
+        .map(PathCanonicalizer::of)
         .filter(executable ->
             isTrusted(executable.resolveSibling(""))
                 && String.valueOf(executable.getFileName()).matches("(python|pypy)[0-9.]*t?"))
@@ -53,11 +54,12 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .orElse(BuildRequest.DEFAULT_PYTHON);
   }
 
-  /// Returns the candidate that matches the project's Python version, or empty if the project
-  /// requests no version.
+  /// Returns the interpreter with the Python version that the project requests. If the project
+  /// requests none, uses the version of the active virtual environment. Returns empty if neither
+  /// gives a version.
   ///
-  /// @param onHost false if the candidates are inside a `--root` image. The active virtual
-  ///   environment is then ignored
+  /// @param onHost true if the candidates are installed on this machine. If they are in a container
+  ///   image instead, the active virtual environment is ignored
   Optional<PythonInterpreter> choose(
       List<PythonInterpreter> candidates, boolean onHost, ProgressListener listener) {
     List<RequestedPythonVersion> requests =
@@ -97,10 +99,10 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 "install it, or name an interpreter with --python"));
   }
 
-  /// Returns the Python versions that the project asks for, highest priority first. They come from
-  /// `.venv`, then the lock or requirements file, and then `.python-version`.
+  /// Returns the Python versions that the project asks for, highest priority first.
   ///
-  /// For `uv.lock` the order is reversed, because uv recreates `.venv` to match `.python-version`.
+  /// The usual order is `.venv`, the `input` file, `.python-version`. A project with a `uv.lock`
+  /// uses the reverse order, because in uv `.python-version` overrides an existing `.venv`.
   public List<RequestedPythonVersion> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
     List<RequestedPythonVersion> requests = new ArrayList<>();
@@ -158,31 +160,34 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   private boolean isTrusted(Path folder) {
     return folder.isAbsolute()
         && !isInVenv(folder)
-        && !isInVenv(RealPath.of(folder))
-        && findCheckouts().noneMatch(RealPath.of(folder)::startsWith);
+        && !isInVenv(PathCanonicalizer.of(folder))
+        && findCheckouts().noneMatch(PathCanonicalizer.of(folder)::startsWith);
   }
 
-  /// Returns the checkouts that the user is working in, whose executables must not be trusted. A
-  /// checkout is a folder with `.git` or `pyproject.toml`.
+  /// Returns the project folders that the user is working in, recognized by `.git` or
+  /// `pyproject.toml`. A cloned project could contain a malicious `python`, so executables in these
+  /// folders are not trusted.
   ///
-  /// Excludes the home folder and its parents, because users install their own Pythons there.
+  /// The home folder and its parents are never returned, because users install their own Pythons
+  /// there.
   private Stream<Path> findCheckouts() {
-    Path home = RealPath.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
+    Path home = PathCanonicalizer.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
         .filter(folder ->
             Stream.of(".git", "pyproject.toml")
                 .map(folder::resolve)
                 .anyMatch(FileAccessTracker::exists))
-        .map(RealPath::of)
+        .map(PathCanonicalizer::of)
         .filter(folder -> !home.startsWith(folder));
   }
 
-  /// Returns true if `folder` is inside a virtual environment, at any depth. A virtual environment
-  /// can contain a whole Python installation, so all ancestors are searched for `pyvenv.cfg`.
+  /// Returns true if `folder` is inside a virtual environment, that is, if it or an ancestor
+  /// contains `pyvenv.cfg`. The folder may be deeply nested, because a venv can hold a whole Python
+  /// installation.
   ///
-  /// The root directory counts only if it is the direct parent. Otherwise a stray `/pyvenv.cfg`
-  /// would make `/usr/bin` look like part of a virtual environment.
+  /// A `/pyvenv.cfg` applies only to top-level folders such as `/bin`. Otherwise that one file
+  /// would make every folder on the machine match.
   private static boolean isInVenv(Path folder) {
     return FileAccessTracker.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
@@ -31,8 +31,8 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// @param fileCache caches the hashes of the interpreters' files
 record PythonDiscovery(
     Map<String, String> environment,
-    HostFileCache fileCache,
-    Optional<RootfsExecutionContext> rootfs) {
+    FileDependentResultCache fileCache,
+    Optional<RootfsProgramRunner> rootfs) {
 
   /// Returns one working interpreter for each minor version.
   List<PythonInterpreter> findOnePerMinor() {
@@ -65,8 +65,8 @@ record PythonDiscovery(
         python,
         environment,
         rootfs
-            .<ProcessExecutionContext>map(context -> context)
-            .orElse(ProcessExecutionContext.HOST),
+            .<ProgramRunner>map(context -> context)
+            .orElse(ProgramRunner.HOST),
         fileCache);
   }
 
@@ -92,7 +92,7 @@ record PythonDiscovery(
         .toList();
   }
 
-  private static Stream<Path> rootfsExecutables(RootfsExecutionContext context) {
+  private static Stream<Path> rootfsExecutables(RootfsProgramRunner context) {
     RootfsDirectory root = context.rootfs();
     return listMatching(root.resolve("/opt/python"), "cp3*", "")
         .map(installation ->

@@ -29,20 +29,22 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Plans the builds for one requirements file, by looking up each requirement in asaman's lock
-/// file.
+/// Plans the builds for one requirements file, using the versions pinned in the build lock.
 ///
-/// @param lockFile asaman's lock file next to the requirements file
-/// @param bundleLock the lock inside the `--bundle` archive, if any
+/// @param lockFile the build lock next to the requirements file
+/// @param bundleLock the build lock from the offline archive given with `--bundle`, if any
 record RequirementsBuildPlanner(
-    ApplicableRequirements input,
-    InputFileCache.LazyLock lockFile,
+    RequirementsForInterpreter input,
+    ParsedProjectFileCache.LazyLock lockFile,
     PythonInterpreter interpreter,
     BuildRequest request,
     Optional<BuildLock> bundleLock) {
 
-  /// Adds a plan for each requirement: to `packages` if it is built, or to `publishedWheels` if it
-  /// is downloaded. Tells the user which lock file is used.
+  /// Decides whether to build or download each requirement, and tells the user which build lock is
+  /// used.
+  ///
+  /// @param packages receives the packages to build
+  /// @param publishedWheels receives the wheels to download
   void plan(
       List<PackageBuildPlan> packages,
       List<WheelDownloadPlan> publishedWheels,
@@ -56,8 +58,9 @@ record RequirementsBuildPlanner(
     if (!request.packages().isSynced()) {
       reportUnusedSettings(lock, listener);
     }
-    // A `[tool.asaman.sync]` table decides which packages are `only-binary`. Without that table, a
-    // package is also `only-binary` if the build lock pins its published wheel.
+    // Decide which packages to download as wheels instead of building them (`only-binary`). If the
+    // project has `[tool.asaman.sync]` settings, follow those. Otherwise, also download the
+    // published wheels that the build lock lists.
     PackageSelection selection =
         request.packages().syncSettings().isPresent()
             ? request.packages()
@@ -98,12 +101,12 @@ record RequirementsBuildPlanner(
         request
             .settings()
             .cutoff()
-            .filter(cutoff -> !wasLockedWithCutoff(lock.get(), cutoff))
+            .filter(cutoff -> !isExcludeNewerAllowed(lock.get(), cutoff))
             .isPresent(),
         "--exclude-newer has no effect with the lock file " + lockPath,
         "use it with asaman lock");
-    LockFreshness freshness =
-        LockFreshness.of(
+    BuildLockStalenessReport freshness =
+        BuildLockStalenessReport.of(
             bundleLock
                 .map(buildLock -> new MultiTargetBuildLock(List.of(buildLock)))
                 .or(lockFile.content())
@@ -111,7 +114,7 @@ record RequirementsBuildPlanner(
             LockedInterpreter.of(interpreter),
             input,
             request.withPackages(selection));
-    if (freshness.has(LockFreshness.Reason.TOOLCHAIN)) {
+    if (freshness.has(BuildLockStalenessReport.Reason.TOOLCHAIN)) {
       throw toolchainMismatchError(lockPath, lock.get());
     }
     freshness.requireUsable(pinFile());
@@ -123,8 +126,8 @@ record RequirementsBuildPlanner(
         .ifPresent(message -> listener.warn(lockPath + " " + message));
     freshness.warnings(lockPath).forEach(listener::warn);
     for (RequirementLine line : linesToBuild) {
-      BuildPinSource.Locked pins =
-          new BuildPinSource.Locked(
+      PinnedVersionsOrigin.Locked pins =
+          new PinnedVersionsOrigin.Locked(
               pinFile(), lock.get(), Objects.requireNonNull(freshness.entries().get(line)));
       packages.add(PackageBuildPlan.of(line, input.config(), Optional.of(pins), input.installer()));
     }
@@ -194,11 +197,12 @@ record RequirementsBuildPlanner(
         .orElse(lockFile.file());
   }
 
-  /// Returns true if the build lock was created with this `--exclude-newer` date.
+  /// Returns true if a build may be given this `--exclude-newer` date even though a build lock
+  /// exists. The date must be the one that the build lock was created with.
   ///
-  /// Applies only to `asaman sync` and hermetic builds, which use one set of options to lock and to
-  /// build. For other builds, returns false.
-  private boolean wasLockedWithCutoff(BuildLock lock, ExcludeNewerCutoff cutoff) {
+  /// This is allowed only for `asaman sync` and `--hermetic`, where locking and building share the
+  /// same options.
+  private boolean isExcludeNewerAllowed(BuildLock lock, ExcludeNewerCutoff cutoff) {
     return (lock.hermeticToolchain().isPresent() || request.packages().isSynced())
         && lock.packages().values().stream()
             .flatMap(entry -> entry.cutoff().stream())

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.rootfs.RootfsCache;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -28,11 +28,11 @@ import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.PyRattlerClient;
+import org.asaman.engine.toolchain.conda.RattlerCondaClient;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -48,18 +48,18 @@ public final class TargetSystemFactory {
   private final ComputeOnceMap<PinnedToolchain, TargetSystem> hermeticSystems =
       new ComputeOnceMap<>();
   private final ComputeOnceMap<List<?>, PackageIndexClients> indexClients = new ComputeOnceMap<>();
-  private final ProcessWideBuildContext context;
+  private final SharedBuildResources context;
   private final ProgressListener listener;
 
-  public TargetSystemFactory(ProcessWideBuildContext context, ProgressListener listener) {
+  public TargetSystemFactory(SharedBuildResources context, ProgressListener listener) {
     this.context = context;
     this.listener = listener;
   }
 
-  /// Returns a [TargetSystem] for each requested Python. Each uses the compilers already installed
-  /// on this machine or in the `--root` image.
+  /// Returns a [TargetSystem] for each requested Python, without pinning compilers. Builds use
+  /// whichever compilers are installed on this machine or in the `--root` image.
   List<TargetSystem> openUnpinned(BuildRequest request) {
-    Optional<RootfsExecutionContext> rootfs = openRootfs(request);
+    Optional<RootfsProgramRunner> rootfs = openRootfs(request);
     try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
       if (rootfs.isEmpty()) {
         // Detect the installed compilers in the background, so that the result is cached when the
@@ -74,8 +74,8 @@ public final class TargetSystemFactory {
     }
   }
 
-  /// Returns the host system, for downloading conda packages. Throws if the host cannot run
-  /// hermetic builds, because its platform is unsupported or it has no sandbox.
+  /// Returns this machine as a [TargetSystem], in order to run the conda client on it. Throws if
+  /// this machine cannot run `--hermetic` builds, for example because no sandbox works.
   TargetSystem openForCondaClient(BuildRequest request) {
     rejectInHermeticBuild(request.rootfs().isPresent(), "--root");
     throwUsageIf(
@@ -98,7 +98,8 @@ public final class TargetSystemFactory {
     return openHost(request);
   }
 
-  /// Returns the host system with any available Python, for tasks that build nothing.
+  /// Returns a [TargetSystem] for this machine, ignoring which Python the user requested. Use it
+  /// only for tasks that build nothing.
   TargetSystem openHost(BuildRequest request) {
     return TargetSystem.of(
         hostDiscovery()
@@ -130,8 +131,7 @@ public final class TargetSystemFactory {
     return discovery.findAll().stream().filter(matches).findFirst();
   }
 
-  /// Resolves the requested compilers from conda-forge. Returns a copy of the plan's target system
-  /// that builds with those compilers.
+  /// Returns a copy of `plan.system()` that builds with the requested compilers from conda-forge.
   TargetSystem openPinned(
       BuildPlan plan, ToolchainPlanner.ToolchainRequest toolchainRequest, CachePolicy cachePolicy) {
     BuildRequest request = plan.request();
@@ -175,16 +175,16 @@ public final class TargetSystemFactory {
 
   /// Returns the provider that downloads packages from conda-forge or a mirror.
   ///
-  /// @param plan supplies the Python package index from which the conda client, py-rattler, is
-  ///   downloaded
+  /// The provider needs the Python package py-rattler, and fetches it from the build plan's package
+  /// index.
   public CondaToolchainProvider condaProvider(BuildPlan plan) {
     return condaProviders.get(
         List.of(plan.indexOptions(), plan.request().requirements(), plan.request().projects()),
         () -> {
           Optional<String> mirror = plan.request().settings().toolchain().mirror();
           PackageIndexClients indexes = PackageIndexClients.of(plan, context, listener);
-          PyRattlerClient client =
-              new PyRattlerClient(
+          RattlerCondaClient client =
+              new RattlerCondaClient(
                   context.store(),
                   indexes.toolIndex(),
                   plan.python(),
@@ -260,14 +260,14 @@ public final class TargetSystemFactory {
     context.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
   }
 
-  private Optional<RootfsExecutionContext> openRootfs(BuildRequest request) {
+  private Optional<RootfsProgramRunner> openRootfs(BuildRequest request) {
     if (request.rootfs().isPresent()) {
       requireSandbox(request); // Fail before downloading an image.
     }
     return request
         .rootfs()
         .map(location ->
-            RootfsExecutionContext.create(
+            RootfsProgramRunner.create(
                 context.store(),
                 new RootfsCache(context.store()).open(location, context.environment()),
                 location,
@@ -277,7 +277,7 @@ public final class TargetSystemFactory {
 
   /// Returns the requested interpreters, without duplicates.
   private List<PythonInterpreter> resolveInterpreters(
-      BuildRequest request, Optional<RootfsExecutionContext> rootfs) {
+      BuildRequest request, Optional<RootfsProgramRunner> rootfs) {
     Map<Path, PythonInterpreter> interpretersByPath = new LinkedHashMap<>();
     for (String python : request.pythonsOrDefault()) {
       PythonInterpreter interpreter = resolveInterpreter(python, rootfs);
@@ -286,10 +286,10 @@ public final class TargetSystemFactory {
     return List.copyOf(interpretersByPath.values());
   }
 
-  /// Finds an interpreter by name or path. manylinux images have no `python3` on `PATH`, so inside
-  /// an image that name falls back to the newest stable Python.
+  /// Finds an interpreter by name or path. If `python3` is requested but missing from a container
+  /// image, returns the image's newest stable Python. manylinux images need this fallback.
   private PythonInterpreter resolveInterpreter(
-      String python, Optional<RootfsExecutionContext> rootfs) {
+      String python, Optional<RootfsProgramRunner> rootfs) {
     PythonDiscovery discovery =
         new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
     try {

@@ -28,18 +28,19 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
-/// Chooses the compiler and Python versions to install from conda-forge, without downloading
-/// anything. The versions come from asaman's lock files if they are pinned there, and otherwise
-/// from the command line.
+/// Chooses which compiler and Python versions to get from conda-forge. Uses the versions pinned in
+/// asaman's lock files, and falls back to the command-line options. This class downloads nothing.
 record ToolchainPlanner(
-    BuildRequest request, List<InputFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
-  /// The oldest Python for hermetic builds. Their wheel repair tools, such as auditwheel, need at
-  /// least this version.
+    BuildRequest request, List<ParsedProjectFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
+  /// The oldest Python that `--hermetic` supports. Tools such as auditwheel do not run on older
+  /// versions.
   private static final String MIN_PYTHON = "3.10";
 
   private static final String MIN_FREE_THREADED_PYTHON = "3.13t";
 
-  /// A toolchain spec, with its conda packages if they are already pinned.
+  /// The compiler and Python versions that a build asks for, such as `gcc=14.2`.
+  ///
+  /// @param pinnedToolchain the exact conda packages, or empty if they still have to be resolved
   record ToolchainRequest(ToolchainSpec spec, Optional<PinnedToolchain> pinnedToolchain) {
     static ToolchainRequest of(ToolchainSpec spec) {
       return new ToolchainRequest(spec, Optional.empty());
@@ -54,11 +55,11 @@ record ToolchainPlanner(
     }
   }
 
-  /// Returns a toolchain for each Python and platform of a hermetic build, or an empty list if the
-  /// build is not hermetic.
+  /// Returns one toolchain for each combination of Python version and platform to build for.
+  /// Returns an empty list if neither the options nor the build lock ask for `--hermetic`.
   List<ToolchainRequest> selectHermetic(Optional<BuildLock> bundleLock) {
     ToolchainOptions options = request.settings().toolchain();
-    List<InputFileCache.LazyLock> hermeticLocks =
+    List<ParsedProjectFileCache.LazyLock> hermeticLocks =
         locks.stream().filter(lock -> !lock.hermeticToolchains().isEmpty()).toList();
     List<PinnedToolchain> lockedToolchains =
         bundleLock
@@ -178,15 +179,14 @@ record ToolchainPlanner(
         .or(() -> fallback);
   }
 
-  /// Returns the toolchains to write into a new build lock. Hermetic builds get one for each Python
-  /// and platform.
+  /// Chooses the toolchains to write into a new build lock. With `--hermetic`, there is one per
+  /// Python version and platform.
   ///
-  /// Keeps the conda packages of the existing build lock, unless the user requests another
-  /// toolchain or an upgrade. An upgrade picks new packages within the existing version
-  /// constraints.
+  /// By default, the previously locked toolchains are kept. The user can request a different
+  /// toolchain, or an upgrade. An upgrade still respects constraints such as `gcc=14`.
   List<ToolchainRequest> selectForLock(LockUpdateOptions updateOptions) {
     ToolchainOptions options = request.settings().toolchain();
-    InputFileCache.LazyLock lockFile = locks.getFirst();
+    ParsedProjectFileCache.LazyLock lockFile = locks.getFirst();
     Optional<MultiTargetBuildLock> oldLock = lockFile.tryRead();
     LockOptions lockOptions = resolveLockOptions(updateOptions);
     if (!lockOptions.hermetic()) {
@@ -235,10 +235,12 @@ record ToolchainPlanner(
         .toList();
   }
 
-  /// Returns the options for a new build lock, such as its Python versions and platforms. The order
-  /// of precedence is: command line, project settings, existing build lock.
+  /// Returns the options for writing a build lock, such as its Python versions and platforms. The
+  /// command line overrides the project's settings, which override the options saved in the
+  /// previous build lock.
   ///
-  /// Upgrading all packages also switches to the newest [HermeticBuildRules].
+  /// If the user upgrades all packages with `--upgrade`, the result also selects the newest version
+  /// of asaman's [HermeticBuildRules].
   LockOptions resolveLockOptions(LockUpdateOptions updateOptions) {
     LockOptions baseOptions =
         request

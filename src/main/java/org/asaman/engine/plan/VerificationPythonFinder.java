@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
@@ -21,11 +21,11 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 public record VerificationPythonFinder(
     BuildRequest request,
     Map<String, String> environment,
-    HostFileCache fileCache,
-    Optional<RootfsExecutionContext> rootfs) {
+    FileDependentResultCache fileCache,
+    Optional<RootfsProgramRunner> rootfs) {
   /// Whether to find only the target Python or all installed Pythons.
   public enum Scope {
-    /// Finds one interpreter: the Python that the user will install the wheels into.
+    /// Finds only the Python that the user will install the wheels into.
     TARGET,
     /// Finds all installed Pythons, because rebuilding a published wheel may need the version that
     /// its publisher used.
@@ -42,8 +42,8 @@ public record VerificationPythonFinder(
     return find(Scope.ALL, listener);
   }
 
-  /// Returns the Python that the wheels will be installed into. Tries the default Python first, and
-  /// searches for others only if the project needs another version.
+  /// Returns the Python that the project runs on. Tries the default Python first, and searches
+  /// other installations only if the project needs a different version.
   PythonInterpreter findTarget(ProgressListener listener) {
     try {
       List<ProgressEvent> events = new ArrayList<>();

@@ -2,5 +2,5 @@
 /// interpreter and compilers, selects the requirements that apply, and looks them up in asaman's
 /// lock file. It builds nothing.
 ///
-/// Start at [BuildPlanner]. [LockFreshness] decides whether a lock file is outdated.
+/// Start at [BuildPlanner]. [BuildLockStalenessReport] decides whether a lock file is outdated.
 package org.asaman.engine.plan;

@@ -11,19 +11,19 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.PinnedBuildToolValidator;
 import org.asaman.engine.build.frontend.RustCrateProvider;
-import org.asaman.engine.build.loadtest.AvailableDependencyWheels;
+import org.asaman.engine.build.loadtest.DependencyWheelFinder;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.output.IncompleteWheelCheck;
 import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.CrossPythonWheelReuse;
-import org.asaman.engine.build.output.WheelOutputHandler;
+import org.asaman.engine.build.output.ReusableWheelRegistry;
+import org.asaman.engine.build.output.ValidatingWheelWriter;
 import org.asaman.engine.build.output.WheelWarningReporter;
 import org.asaman.engine.build.output.YankedReleaseCheck;
-import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
@@ -31,7 +31,7 @@ import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.repair.AuditwheelRunner;
 import org.asaman.engine.build.repair.WheelRepairer;
-import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.BuildRunner;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder;
@@ -39,7 +39,7 @@ import org.asaman.engine.build.wheel.BuildRecordFactory;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
-import org.asaman.engine.build.wheel.ExcludeNewerCheck;
+import org.asaman.engine.build.wheel.BuildToolAgeCheck;
 import org.asaman.engine.build.wheel.GitDependencyArchiver;
 import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
@@ -49,10 +49,10 @@ import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.BuildRequirementPinner;
@@ -66,23 +66,23 @@ import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.TargetSystemFactory;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.CrateVendorer;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Creates and wires the objects that execute one [BuildPlan], such as the source fetcher and the
 /// wheel builder. Pass each object its dependencies directly, never this factory.
 final class BuildComponentFactory {
-  private final ProcessWideBuildContext context;
+  private final SharedBuildResources context;
   private final BuildPlan plan;
   private final Optional<RemoteBuildClient> cluster;
   private final ProgressListener listener;
@@ -94,7 +94,7 @@ final class BuildComponentFactory {
   private final BuildToolDownloader toolDownloader;
   private final BuildActionRunner actionRunner;
   private final BuildActionFactory actionFactory;
-  private final BuildLogs logs;
+  private final BuildLogReporter logs;
   private final RustCrateProvider crateProvider;
   private final BuildFrontend frontend;
   private final PublishedWheelDownloader wheelDownloader;
@@ -105,7 +105,7 @@ final class BuildComponentFactory {
   private final ReproducibleSdistBuilder sdistBuilder;
 
   BuildComponentFactory(
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       BuildPlan plan,
       Optional<RemoteBuildClient> cluster,
       ProgressListener listener) {
@@ -122,7 +122,7 @@ final class BuildComponentFactory {
   ///
   /// @param cachePolicy whether to reuse cached resolutions or to query the indexes again
   BuildComponentFactory(
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       BuildPlan plan,
       PackageIndexClients indexes,
       Optional<RemoteBuildClient> cluster,
@@ -157,7 +157,7 @@ final class BuildComponentFactory {
         new BuildActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
     actionFactory = new BuildActionFactory(context, system, settings, plan.request().sandbox());
     logs =
-        new BuildLogs(
+        new BuildLogReporter(
             store,
             new Lazy<>(system::packageNames),
             settings.isolation(),
@@ -192,8 +192,8 @@ final class BuildComponentFactory {
             new DelegatingToolBuilder(),
             settings.buildsToolsFromSource(),
             listener);
-    ExcludeNewerCheck excludeNewerCheck =
-        new ExcludeNewerCheck(plan.request(), system, toolPinCheck, listener);
+    BuildToolAgeCheck excludeNewerCheck =
+        new BuildToolAgeCheck(plan.request(), system, toolPinCheck, listener);
     toolSelector =
         new BuildToolSelector(
             system,
@@ -257,7 +257,7 @@ final class BuildComponentFactory {
     }
 
     @Override
-    public BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException {
+    public BuiltWheel build(Path folder, PackageManagerBuildConfig installer) throws InterruptedException {
       return wheelBuilder.requireUsableAsTool(
           newProjectSdistBuilder().buildToolWheel(folder, installer));
     }
@@ -299,10 +299,10 @@ final class BuildComponentFactory {
 
   /// Builds the plan's packages and the wheels of the given projects, with at most `jobs`
   /// concurrent builds.
-  <T> List<T> buildAll(List<ProjectSdist> projects, int jobs, BuildResultHandler<T> handler)
+  <T> List<T> buildAll(List<LocalProjectSdist> projects, int jobs, BuildCompletionCallback<T> handler)
       throws InterruptedException {
     List<PackageBuildPlan> packages =
-        Stream.concat(plan.packages().stream(), projects.stream().map(ProjectSdist::wheelPlan))
+        Stream.concat(plan.packages().stream(), projects.stream().map(LocalProjectSdist::wheelPlan))
             .toList();
     if (settings.isolation() && !plan.isLocked()) {
       // Reading pip's configuration is slow, so start it in the background now.
@@ -319,13 +319,13 @@ final class BuildComponentFactory {
         toolSelector, frontend, cluster.isEmpty() && settings.isolation() && jobs > 1);
   }
 
-  /// Builds the wheels for one Python version and platform, and delivers them to
-  /// `target.destination()`. Also creates a build lock if `target.lock()` is present.
-  LockAndBuildResult build(TargetBuildPlan target, int jobs) throws InterruptedException {
-    List<ProjectSdist> projects = List.of();
-    WheelOutputHandler outputHandler;
+  /// Builds the wheels for one Python version and platform. Also creates a build lock if the plan
+  /// asks for one.
+  LockAndBuildResult build(SingleTargetBuildPlan target, int jobs) throws InterruptedException {
+    List<LocalProjectSdist> projects = List.of();
+    ValidatingWheelWriter outputHandler;
     switch (target.destination()) {
-      case TargetBuildPlan.ToVerifier verifier -> {
+      case SingleTargetBuildPlan.ToVerifier verifier -> {
         return new LockAndBuildResult(
             Optional.empty(),
             buildAll(
@@ -333,13 +333,13 @@ final class BuildComponentFactory {
                 jobs,
                 verifier.handlerFactory().apply(newVariantRebuilder(projects, CachePolicy.USE))));
       }
-      case TargetBuildPlan.ToOutput destination -> {
-        projects = destination.projects();
+      case SingleTargetBuildPlan.ToOutput destination -> {
+        projects = destination.projectSdists();
         outputHandler = newOutputHandler(destination.reusableWheels());
       }
-      case TargetBuildPlan.ToCache cache ->
+      case SingleTargetBuildPlan.ToCache cache ->
           outputHandler = newCacheOutputHandler(cache.existingWheels());
-      case TargetBuildPlan.ToLoadTest loadTest -> {
+      case SingleTargetBuildPlan.ToLoadTest loadTest -> {
         return new LockAndBuildResult(
             Optional.empty(),
             newCacheOutputHandler(loadTest.existingWheels())
@@ -357,22 +357,22 @@ final class BuildComponentFactory {
                 buildAll(projects, jobs, outputHandler), plan.publishedWheels(), jobs));
   }
 
-  private WheelOutputHandler newCacheOutputHandler(Map<Release, Path> existingWheels) {
-    WheelOutputHandler outputHandler =
+  private ValidatingWheelWriter newCacheOutputHandler(Map<Release, Path> existingWheels) {
+    ValidatingWheelWriter outputHandler =
         newOutputHandler(
-            store.createTempFolder("wheels"), new CrossPythonWheelReuse(), /* locked= */ true);
+            store.createTempFolder("wheels"), new ReusableWheelRegistry(), /* locked= */ true);
     existingWheels.forEach((release, wheel) ->
-        outputHandler.completedWheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
+        outputHandler.completedWheels().add(release, FileDependentResultCache.put(PathCanonicalizer.of(wheel), store)));
     return outputHandler;
   }
 
-  WheelOutputHandler newOutputHandler(CrossPythonWheelReuse reusableWheels) {
+  ValidatingWheelWriter newOutputHandler(ReusableWheelRegistry reusableWheels) {
     return newOutputHandler(settings.output(), reusableWheels, plan.isLocked());
   }
 
-  private WheelOutputHandler newOutputHandler(
-      Path folder, CrossPythonWheelReuse reusableWheels, boolean locked) {
-    return new WheelOutputHandler(
+  private ValidatingWheelWriter newOutputHandler(
+      Path folder, ReusableWheelRegistry reusableWheels, boolean locked) {
+    return new ValidatingWheelWriter(
         store,
         new OutputFolder(folder, settings.layout(), store),
         settings.layout(),
@@ -389,13 +389,13 @@ final class BuildComponentFactory {
             logs,
             plan.configs(),
             listener),
-        new AvailableDependencyWheels(store, plan.python().markers()),
+        new DependencyWheelFinder(store, plan.python().markers()),
         reusableWheels,
         new Lazy<>(() -> Set.copyOf(plan.python().tags())),
         listener);
   }
 
-  ReproducibilityTestRebuilder newVariantRebuilder(List<ProjectSdist> projects, CachePolicy cachePolicy) {
+  ReproducibilityTestRebuilder newVariantRebuilder(List<LocalProjectSdist> projects, CachePolicy cachePolicy) {
     return new ReproducibilityTestRebuilder(
         store,
         system,
@@ -407,7 +407,7 @@ final class BuildComponentFactory {
         new Lazy<>(() ->
             system
                 .rootfs()
-                .map(RootfsExecutionContext::fakeClockUnavailableReason)
+                .map(RootfsProgramRunner::fakeClockUnavailableReason)
                 .orElseGet(LibfaketimeLocator::unavailableReason)),
         cachePolicy);
   }
@@ -468,8 +468,8 @@ final class BuildComponentFactory {
         listener);
   }
 
-  /// Returns a cache key for the environment that affects build results: the asaman and uv
-  /// versions, the interpreter, the toolchain and the indexes.
+  /// Returns a cache key that covers the asaman and uv versions, the Python interpreter, the
+  /// compilers and the package indexes.
   String environmentFingerprint() {
     return String.join(
         "\n",

@@ -18,12 +18,12 @@ import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.output.LastBuildResultCache;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.build.output.MissingDependencyCheck;
-import org.asaman.engine.build.output.CrossPythonWheelReuse;
-import org.asaman.engine.build.output.WheelOutputHandler;
-import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.output.ReusableWheelRegistry;
+import org.asaman.engine.build.output.ValidatingWheelWriter;
+import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
-import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -35,11 +35,11 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.ApplicableRequirements;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageIndexClients;
@@ -55,7 +55,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -70,13 +70,13 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// Several threads may call one service concurrently. Interrupting a thread stops only the builds
 /// that this thread requested.
 public final class BuildService implements AutoCloseable {
-  private final ProcessWideBuildContext context;
+  private final SharedBuildResources context;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
 
   /// Opens the service, and creates the cache folder if it does not exist.
   public BuildService(Path cacheFolder, String program, Path uv, Map<String, String> environment) {
     this.context =
-        new ProcessWideBuildContext(program, uv, CacheStore.open(cacheFolder), environment);
+        new SharedBuildResources(program, uv, CacheStore.open(cacheFolder), environment);
   }
 
   public CacheStore store() {
@@ -103,23 +103,20 @@ public final class BuildService implements AutoCloseable {
     context.store().close();
   }
 
-  /// Throws if the requested sandbox is unavailable on this machine.
-  ///
-  /// This check only makes the run fail early. Callers that may have nothing to build can skip it,
-  /// because the first build throws the same error.
+  /// Fails early if the requested sandbox is unavailable on this machine. Calling this is optional,
+  /// because the first build would throw the same error.
   public void requireSandbox(BuildRequest request) {
     context.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
   }
 
-  /// Builds the planned packages for one Python version and platform. Also locks their build tools
-  /// if `target` asks for it. The commands `sync`, `lock`, `build` and `verify wheels` all use this
-  /// method.
-  public LockAndBuildResult build(TargetBuildPlan target, BuildPlanner planner)
+  /// Builds the planned packages for one Python version and platform. If `target.lock()` is
+  /// present, also pins the packages' build tools for the build lock.
+  public LockAndBuildResult build(SingleTargetBuildPlan target, BuildPlanner planner)
       throws InterruptedException {
     ProgressListener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockUpdatePlan::unlockedPlan).orElse(target.buildPlan());
     boolean mustBuildLocally =
-        target.destination() instanceof TargetBuildPlan.ToVerifier
+        target.destination() instanceof SingleTargetBuildPlan.ToVerifier
             || (target.lock().isPresent() && !plan.projects().isEmpty());
     Optional<RemoteServerOptions.Server> server =
         mustBuildLocally ? Optional.empty() : selectServer(plan);
@@ -167,7 +164,7 @@ public final class BuildService implements AutoCloseable {
         planner.createDrafts(request).stream()
             .filter(plan -> hasWork(plan, "build", planner.listener()))
             .toList();
-    List<ApplicableRequirements> inputs =
+    List<RequirementsForInterpreter> inputs =
         draftPlans.stream().flatMap(plan -> plan.inputs().stream()).toList();
     Optional<LastBuildResultCache> lastBuildCache =
         draftPlans.size() == 1 && selectServer(draftPlans.getFirst()).isEmpty()
@@ -213,25 +210,25 @@ public final class BuildService implements AutoCloseable {
   private List<BuildResult.InterpreterResult> buildPlans(
       List<BuildPlan> plans, BuildPlanner planner) throws InterruptedException {
     ProgressListener listener = planner.listener();
-    List<List<ProjectSdist>> sdists = new ArrayList<>();
+    List<List<LocalProjectSdist>> sdists = new ArrayList<>();
     for (BuildPlan plan : plans) {
-      // The output folder holds only one sdist per project. If sdists are written there, build the
-      // wheels for every Python version from that same sdist.
+      // The output folder has room for only one sdist per project. So if the output includes
+      // sdists, build them with the first Python version and reuse them for the other versions.
       boolean reuseSdists =
           !sdists.isEmpty() && plan.request().settings().layout() != OutputFolderLayout.WHEELS;
       sdists.add(buildSdists(plan, reuseSdists ? sdists.getFirst() : List.of(), listener));
     }
     List<BuildResult.InterpreterResult> results = new ArrayList<>();
-    CrossPythonWheelReuse reusableWheels = new CrossPythonWheelReuse();
+    ReusableWheelRegistry reusableWheels = new ReusableWheelRegistry();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
         listener.note("for " + plan.pythonDisplayName() + ":");
       }
-      TargetBuildPlan target =
-          new TargetBuildPlan(
+      SingleTargetBuildPlan target =
+          new SingleTargetBuildPlan(
               plan,
               Optional.empty(),
-              new TargetBuildPlan.ToOutput(sdists.get(results.size()), reusableWheels));
+              new SingleTargetBuildPlan.ToOutput(sdists.get(results.size()), reusableWheels));
       results.add(
           new BuildResult.InterpreterResult(
               plan.python(), build(target, newPlanner(planner.inputFiles(), listener)).outcomes()));
@@ -239,11 +236,11 @@ public final class BuildService implements AutoCloseable {
     return results;
   }
 
-  /// Builds the sdists of the plan's project folders. These builds always run locally.
-  private List<ProjectSdist> buildSdists(
-      BuildPlan plan, List<ProjectSdist> existingSdists, ProgressListener listener)
+  /// Builds an sdist for each local project in the plan. Never uses a remote build server.
+  private List<LocalProjectSdist> buildSdists(
+      BuildPlan plan, List<LocalProjectSdist> existingSdists, ProgressListener listener)
       throws InterruptedException {
-    List<ProjectSdist> sdists = new ArrayList<>();
+    List<LocalProjectSdist> sdists = new ArrayList<>();
     for (LocalProjectBuildPlan project : plan.projects()) {
       sdists.add(
           newLocalComponents(plan, listener)
@@ -253,16 +250,16 @@ public final class BuildService implements AutoCloseable {
     return sdists;
   }
 
-  /// Implements the reproducibility checks `asaman stress` and `asaman build --check`. Builds each
-  /// wheel once, then lets a handler rebuild it for comparison.
+  /// Builds each wheel and then rebuilds it to test reproducibility, for `asaman stress` and
+  /// `asaman build --check`. Returns one result per package.
   ///
   /// @param writeOutput whether to also write the wheels to the output folder
-  /// @return the handler's result for each package
+  /// @param handlerFactory creates the callback that rebuilds a wheel and compares the builds
   public <T> List<T> rebuild(
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<ReproducibilityTestRebuilder, List<RemoteBuildClient>, BuildResultHandler<T>>
+      BiFunction<ReproducibilityTestRebuilder, List<RemoteBuildClient>, BuildCompletionCallback<T>>
           handlerFactory,
       ProgressListener progress)
       throws InterruptedException {
@@ -286,22 +283,22 @@ public final class BuildService implements AutoCloseable {
     }
     try (RemoteBuildConnections connections =
         RemoteBuildConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
-      List<ProjectSdist> sdists = buildSdists(plan, List.of(), listener);
+      List<LocalProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (WheelDownloadPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       BuildComponentFactory components =
           new BuildComponentFactory(
               context, plan, connections.firstCluster().filter(_ -> servers.size() > 1), listener);
-      BuildResultHandler<T> handler =
+      BuildCompletionCallback<T> handler =
           handlerFactory.apply(
               components.newVariantRebuilder(sdists, cachePolicy), connections.clusters());
       int jobs = request.settings().jobs();
       if (!writeOutput) {
         return components.buildAll(sdists, jobs, handler);
       }
-      WheelOutputHandler outputHandler = components.newOutputHandler(new CrossPythonWheelReuse());
-      List<WheelOutputHandler.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
+      ValidatingWheelWriter outputHandler = components.newOutputHandler(new ReusableWheelRegistry());
+      List<ValidatingWheelWriter.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
       List<T> results =
           new ArrayList<>(
               components.buildAll(sdists, jobs, outputHandler.andThen(handler, pendingWheels)));
@@ -315,14 +312,14 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  /// Rebuilds existing wheels with the inputs listed in their build records.
+  /// Rebuilds existing wheels from the inputs recorded in their `*.build.json` files. All wheels in
+  /// the batch must have the same build options and toolchain.
   ///
-  /// @param batch wheels that share the same build options and toolchain
-  /// @return one result per wheel, in order, followed by a result for each build tool that failed
-  ///   to build
+  /// Returns one result per wheel, in order. If build tools fail to build from source, their
+  /// failures are appended to the list.
   public <T> List<T> rebuild(
       List<WheelRebuildRequest> batch,
-      Function<ReproducibilityTestRebuilder, BuildResultHandler<T>> handlerFactory,
+      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<T>> handlerFactory,
       ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
@@ -336,8 +333,8 @@ public final class BuildService implements AutoCloseable {
                 batch.stream().map(WheelRebuildRequest::plan).toList(),
                 expectedInputs
                     .lockedPins()
-                    .filter(_ -> expectedInputs.isLocalProject())
-                    .map(BuildPinSource.Locked::lock));
+                    .filter(_ -> expectedInputs.isLocalProjectWithLock())
+                    .map(PinnedVersionsOrigin.Locked::lock));
     BuildComponentFactory components = newLocalComponents(plan, listener);
     return components.buildAll(
         buildSdists(plan, List.of(), listener),
@@ -359,11 +356,11 @@ public final class BuildService implements AutoCloseable {
   private LockResult lock(
       BuildPlanner planner, BuildRequest request, LockUpdateOptions updateOptions)
       throws InterruptedException {
-    InputFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
+    ParsedProjectFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
     for (LockUpdatePlan plan : planner.planLock(request, updateOptions)) {
       targets.add(
-          build(TargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
+          build(SingleTargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
     MultiTargetBuildLock lock = new MultiTargetBuildLock(targets);
     planner.warnAboutUnusedNames(request, updateOptions, lock);
@@ -381,7 +378,7 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request, Path output, ProgressListener progress) throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
     BuildPlan plan = requireSinglePlan(newPlanner(request, listener), request);
-    List<BuildPinSource.Locked> entries =
+    List<PinnedVersionsOrigin.Locked> entries =
         plan.packages().stream().flatMap(packagePlan -> packagePlan.lockedPins().stream()).toList();
     List<Release> releases = entries.stream().map(pin -> pin.entry().release()).toList();
     BuildLock lock =
@@ -411,10 +408,10 @@ public final class BuildService implements AutoCloseable {
   /// The resources needed to rebuild published wheels. Closing the session disconnects from remote
   /// build servers.
   ///
-  /// @param inputs the requirements files, with markers evaluated for the default Python
-  /// @param rebuilders one rebuilder per Python interpreter, starting with the default
+  /// @param inputs the requirements from each input file that apply to the default Python
+  /// @param rebuilders one rebuilder per Python interpreter. The first one uses the default Python
   public record RebuildSession(
-      List<ApplicableRequirements> inputs,
+      List<RequirementsForInterpreter> inputs,
       List<PublishedWheelRebuilder> rebuilders,
       PackageIndexClient index,
       RemoteBuildConnections connections)
@@ -431,8 +428,9 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  /// Prepares to rebuild published wheels with the requested interpreters, or with all installed
-  /// ones if none is requested. A build server is used only if the request specifies one.
+  /// Opens a session for rebuilding published wheels. By default, the session builds on this
+  /// machine and may use any installed Python. The request can name a build server or specific
+  /// Pythons instead.
   public RebuildSession openRebuildSession(
       BuildRequest request,
       GroupAndExtraSelection selection,
@@ -444,11 +442,12 @@ public final class BuildService implements AutoCloseable {
     return openRebuildSession(planner, planner.planVerification(request, pythonScope));
   }
 
-  /// Prepares to rebuild published wheels, using the indexes of an already parsed lock or
-  /// requirements file.
+  /// Prepares to rebuild published wheels.
+  ///
+  /// @param input the parsed lock or requirements file that says which package indexes to use
   public RebuildSession openRebuildSession(
       BuildRequest request,
-      ApplicableRequirements input,
+      RequirementsForInterpreter input,
       VerificationPythonFinder.Scope pythonScope,
       ProgressListener listener)
       throws InterruptedException {
@@ -515,7 +514,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Creates a planner that reuses already parsed input files.
-  public BuildPlanner newPlanner(InputFileCache files, ProgressListener listener) {
+  public BuildPlanner newPlanner(ParsedProjectFileCache files, ProgressListener listener) {
     return new BuildPlanner(context, files, new TargetSystemFactory(context, listener), listener);
   }
 
@@ -567,8 +566,8 @@ public final class BuildService implements AutoCloseable {
         if (!isPackageFailure(e.problem())) {
           throw e;
         }
-        // Locking failed for some packages. Go on without a lock: the build reports those packages
-        // and still builds the rest.
+        // Some packages could not be locked, so no lock file was written. Continue anyway. The
+        // build will report the broken packages and build all the others.
         listener.warn(
             lock.getKey() + " is not written, as a package failed; others may build other wheels");
         continue;
@@ -583,8 +582,8 @@ public final class BuildService implements AutoCloseable {
             && group.problems().stream().allMatch(BuildService::isPackageFailure));
   }
 
-  /// Returns a finder for the user's build lock files. Verification checks that wheels built by the
-  /// user match those locks.
+  /// Creates a finder for the user's build locks. `asaman verify` uses it to check that the user's
+  /// wheels were built with the locked inputs.
   public ExpectedBuildInputsFinder newUserLockFinder(
       BuildRequest request, ProgressListener listener) {
     return new ExpectedBuildInputsFinder(

@@ -12,7 +12,7 @@ import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -28,12 +28,11 @@ final class RemoteBuildConnections implements AutoCloseable {
 
   /// Connects to all given servers.
   ///
-  /// @param cachePolicy whether the servers may return cached results, or must execute each action
-  ///   again
+  /// @param cachePolicy whether the servers may return cached results instead of building again
   static RemoteBuildConnections open(
       List<RemoteServerOptions.Server> servers,
       CachePolicy cachePolicy,
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       ProgressListener listener)
       throws InterruptedException {
     RemoteBuildConnections connections = new RemoteBuildConnections(listener);
@@ -51,7 +50,7 @@ final class RemoteBuildConnections implements AutoCloseable {
   /// Connects to one server. If a cache-only server fails, the run continues without it after a
   /// warning.
   private void connect(
-      RemoteServerOptions.Server server, CachePolicy cachePolicy, ProcessWideBuildContext context)
+      RemoteServerOptions.Server server, CachePolicy cachePolicy, SharedBuildResources context)
       throws InterruptedException {
     try {
       clusters.add(

@@ -2,7 +2,7 @@ package org.asaman.engine.toolchain;
 
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -10,10 +10,10 @@ import org.asaman.formats.buildrecord.BuildRecord;
 /// Provides Python, compilers and libraries from the container image or other root file system
 /// given by `--root`.
 record ContainerImageTargetSystem(
-    PythonInterpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> rootfsInfo)
+    PythonInterpreter python, RootfsProgramRunner image, Supplier<BuildRecord.Root> rootfsInfo)
     implements TargetSystem {
   @Override
-  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
+  public Optional<RootfsProgramRunner> rootfs(PackagePins pins) {
     return Optional.of(image);
   }
 

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -17,11 +17,11 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
+import org.asaman.engine.toolchain.hermetic.CondaDependencyResolver;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
@@ -35,11 +35,11 @@ final class HermeticTargetSystem implements TargetSystem {
   private final PinnedToolchain sharedToolchain;
   private final CondaToolchainProvider conda;
   private final CacheStore store;
-  private final RootfsExecutionContext sharedRootfs;
+  private final RootfsProgramRunner sharedRootfs;
   private final PythonInterpreter toolPython;
   private final PythonInterpreter python;
   private final CondaPinValidator pinCheck;
-  private final ComputeOnceMap<PackagePins, RootfsExecutionContext> rootfsByPins =
+  private final ComputeOnceMap<PackagePins, RootfsProgramRunner> rootfsByPins =
       new ComputeOnceMap<>();
 
   /// Installs the conda packages that every build needs, downloading them if necessary. Then runs
@@ -47,13 +47,13 @@ final class HermeticTargetSystem implements TargetSystem {
   HermeticTargetSystem(
       PinnedToolchain sharedToolchain,
       CondaToolchainProvider conda,
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       SandboxKind sandbox) {
     this.sharedToolchain = sharedToolchain;
     this.conda = conda;
     this.store = context.store();
     this.sharedRootfs =
-        RootfsExecutionContext.createHermetic(
+        RootfsProgramRunner.createHermetic(
             store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
     this.toolPython =
         PythonInterpreter.probe(
@@ -90,14 +90,14 @@ final class HermeticTargetSystem implements TargetSystem {
     SourcePackage source = unpinnedSource.withDefaults(sharedToolchain.spec().defaults());
     return source.with(
         lockedPins.orElseGet(() ->
-            new CondaPinResolver(
+            new CondaDependencyResolver(
                     store, conda, sharedToolchain, index, python.markers(), cachePolicy, listener)
                 .resolve(source)));
   }
 
   @Override
   public Optional<CondaPinUpgrader> pinUpgrader(
-      CondaUpgradeScope scope,
+      CondaPackageUpgradeFilter scope,
       LockedPackage entry,
       SourcePackage source,
       ProgressListener listener) {
@@ -133,7 +133,7 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
-  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
+  public Optional<RootfsProgramRunner> rootfs(PackagePins pins) {
     return Optional.of(
         rootfsByPins.get(
             pins,
@@ -156,7 +156,7 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
-  public DistroPackageNames packageNames() {
-    return DistroPackageNames.CONDA_FORGE;
+  public DistroPackageLookup packageNames() {
+    return DistroPackageLookup.CONDA_FORGE;
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
@@ -29,12 +29,12 @@ record HostTargetSystem(
     Supplier<SystemToolchain> hostToolchain)
     implements TargetSystem {
   @Override
-  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
+  public Optional<RootfsProgramRunner> rootfs(PackagePins pins) {
     return Optional.empty();
   }
 
-  /// Returns the environment variables that builds need, which is none except on Windows. There git
-  /// has no standard location, so `PATH` is set to `System32` and git's folder.
+  /// Returns the `PATH` variable for builds on Windows, or an empty map on other systems. `PATH`
+  /// includes git's folder, because git has no standard location on Windows.
   @Override
   public SortedMap<String, String> variables() {
     if (!OperatingSystem.isWindows()) {

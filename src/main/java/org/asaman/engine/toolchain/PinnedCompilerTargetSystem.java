@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressListener;
@@ -22,8 +22,9 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 
-/// Provides builds with the conda-forge compilers selected by `--toolchain`. Everything else,
-/// including Python, comes from `base`: the host or a container image.
+/// A build environment that uses the conda-forge compilers selected by `--toolchain`.
+///
+/// @param base the host or container image that supplies everything else, including Python
 record PinnedCompilerTargetSystem(
     TargetSystem base,
     PinnedToolchain packages,
@@ -68,7 +69,7 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
+  public Optional<RootfsProgramRunner> rootfs(PackagePins pins) {
     return base.rootfs(pins);
   }
 

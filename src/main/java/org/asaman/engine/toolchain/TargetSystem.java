@@ -11,14 +11,14 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemLibraryInspector;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.service.event.ProgressListener;
@@ -32,30 +32,28 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 
-/// Provides the Python, compilers, libraries and root file system that builds use. They come from
-/// the host, a container image or conda-forge. Callers must not depend on which implementation they
-/// have.
+/// Provides the Python, compilers, libraries and root file system for builds. This interface hides
+/// whether they come from the host, a container image or conda-forge.
 ///
-/// The default methods suit a container image: there are no conda packages, and all builds share
-/// one root file system.
+/// The default methods assume that all builds share one root file system and use no conda packages.
 public sealed interface TargetSystem
     permits HostTargetSystem,
         ContainerImageTargetSystem,
         PinnedCompilerTargetSystem,
         HermeticTargetSystem {
-  /// Returns the implementation for the place where `python` is installed: the host or a container
-  /// image.
+  /// Returns a [TargetSystem] that builds where the given Python is installed: on the host or in a
+  /// container image.
   static TargetSystem of(
-      PythonInterpreter python, ProcessWideBuildContext context, SandboxKind sandbox) {
-    return python.context() instanceof RootfsExecutionContext image
+      PythonInterpreter python, SharedBuildResources context, SandboxKind sandbox) {
+    return python.context() instanceof RootfsProgramRunner image
         ? new ContainerImageTargetSystem(
             python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
         : new HostTargetSystem(
@@ -66,12 +64,12 @@ public sealed interface TargetSystem
                 () -> SystemToolchain.detect(context.environment(), context.hostFileCache())));
   }
 
-  /// Returns a copy that builds with the given conda-forge toolchain. If the toolchain includes
-  /// Python, builds are hermetic: they use nothing from the host or container image.
+  /// Returns a target system that builds with the given compilers from conda-forge. If the packages
+  /// also include Python, builds use nothing from the host or container image.
   default TargetSystem withToolchain(
       PinnedToolchain packages,
       CondaToolchainProvider conda,
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       SandboxKind sandbox) {
     return packages.spec().isHermetic()
         ? new HermeticTargetSystem(packages, conda, context, sandbox)
@@ -107,10 +105,10 @@ public sealed interface TargetSystem
     return toolchain().map(toolchain -> toolchain.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
-  /// Pins the conda packages (compilers and libraries) needed to build a package, and returns a
-  /// copy of `source` with those pins. Systems that do not use conda return `source` unchanged.
+  /// Returns a copy of the source package with its conda compilers and libraries pinned. The
+  /// default implementation pins nothing, for builds without conda.
   ///
-  /// @param lockedPins existing pins to reuse; if empty, the conda packages are resolved
+  /// @param lockedPins the pins to reuse, or empty to resolve new versions
   default SourcePackage withPinnedCondaPackages(
       SourcePackage source,
       Optional<PackagePins> lockedPins,
@@ -120,18 +118,18 @@ public sealed interface TargetSystem
     return source;
   }
 
-  /// Returns an upgrader for the conda compilers and libraries in a package's build lock entry.
-  /// Returns empty unless builds use `--hermetic`.
+  /// Returns an object that upgrades the compilers and libraries pinned for one package. Only
+  /// `--hermetic` builds have such pins, so the default implementation returns empty.
   default Optional<CondaPinUpgrader> pinUpgrader(
-      CondaUpgradeScope scope,
+      CondaPackageUpgradeFilter scope,
       LockedPackage entry,
       SourcePackage source,
       ProgressListener listener) {
     return Optional.empty();
   }
 
-  /// Throws if a pinned conda package is not needed. Each one must be required by the package being
-  /// built or by the user's settings.
+  /// Checks that each pinned conda package is required by the package being built or by the user's
+  /// settings, and throws otherwise. The default implementation checks nothing.
   default void checkPins(
       PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {}
 
@@ -147,9 +145,10 @@ public sealed interface TargetSystem
     return false;
   }
 
-  /// Returns true if asaman's lock file pins the native libraries that a project links against. If
-  /// so, changing the `libraries` setting makes the lock file stale. The lock file is also added to
-  /// the sdist, so that others can reproduce the build.
+  /// Returns true if a project's build lock also pins the native libraries to link against. This
+  /// has two effects:
+  /// - Changing the `libraries` setting makes the build lock outdated.
+  /// - The project's sdist includes the build lock, so that others can reproduce the build.
   default boolean locksLibraries() {
     return false;
   }
@@ -160,14 +159,13 @@ public sealed interface TargetSystem
     return Map.of();
   }
 
-  /// Returns the root file system for a build, or empty if builds use the host's file system.
-  ///
-  /// @param pins the additional conda packages that this build needs
-  Optional<RootfsExecutionContext> rootfs(PackagePins pins);
+  /// Returns the root file system for a build, including the conda packages listed in `pins`.
+  /// Returns empty if builds use the host's file system.
+  Optional<RootfsProgramRunner> rootfs(PackagePins pins);
 
   /// Returns the root file system that all builds start from, before a build's own compilers and
   /// libraries are added.
-  default Optional<RootfsExecutionContext> rootfs() {
+  default Optional<RootfsProgramRunner> rootfs() {
     return rootfs(PackagePins.NONE);
   }
 
@@ -189,8 +187,9 @@ public sealed interface TargetSystem
     return Optional.empty();
   }
 
-  /// Returns the preinstalled compilers and libraries that builds take from this machine or from
-  /// the remote workers. Returns `NONE` if builds run in their own root file system.
+  /// Returns the compilers and libraries installed on the build machine, which may be a remote
+  /// worker. Returns `NONE` if builds get their compilers from a separate root file system, such as
+  /// a container image.
   default SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
     return SystemToolchain.NONE;
   }
@@ -205,10 +204,12 @@ public sealed interface TargetSystem
     return LocalActionExecutor.create(store, rootfs(pins).orElseThrow());
   }
 
-  /// Returns what a remote build worker must have in common with this machine. That is the root
-  /// file system if builds use one, and otherwise the Python binary and its libraries.
+  /// Returns the files that must be identical on a remote build worker and on this machine.
+  ///
+  /// For a build in a container, that is the whole root file system. For a build on the host, it is
+  /// the Python binary and its libraries.
   default RemoteBuildClient.WorkerRequirements workerRequirements(PackagePins pins) {
-    Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsExecutionContext::rootfs);
+    Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsProgramRunner::rootfs);
     List<Path> files =
         rootfs.isPresent()
             ? List.of()
@@ -239,14 +240,14 @@ public sealed interface TargetSystem
         .toList();
   }
 
-  /// Returns the native libraries that a build can link against.
+  /// Returns an inspector for the native libraries in a build's file system.
   ///
-  /// @param pins the additional conda packages that this build needs
+  /// @param pins selects the additional conda packages to install in that file system
   default SystemLibraryInspector libraries(PackagePins pins) {
     return new SystemLibraryInspector(
         rootfs(pins)
-            .<ProcessExecutionContext>map(rootfs -> rootfs)
-            .orElse(ProcessExecutionContext.HOST));
+            .<ProgramRunner>map(rootfs -> rootfs)
+            .orElse(ProgramRunner.HOST));
   }
 
   /// Returns the digest, OS name and compiler packages of the container image, to document where a
@@ -255,16 +256,16 @@ public sealed interface TargetSystem
     return Optional.empty();
   }
 
-  /// Returns one line for each preinstalled tool, such as `cc` or `ld`, to document how a wheel was
-  /// built.
+  /// Returns the versions of the system tools that a build used, such as `cc` and `ld`. The default
+  /// is an empty list, for builds that use none of the host's tools.
   default List<String> describeSystemTools(Supplier<SystemToolchain> usedToolchain) {
     return List.of();
   }
 
   /// Detects which Linux distribution the builds run on, and returns its table of package names.
   /// The table is used for hints such as `apt install zlib1g-dev`.
-  default DistroPackageNames packageNames() {
-    return DistroPackageNames.detect(
+  default DistroPackageLookup packageNames() {
+    return DistroPackageLookup.detect(
         path -> rootfs().map(rootfs -> rootfs.rootfs().resolve(path)).orElse(Path.of(path)));
   }
 }

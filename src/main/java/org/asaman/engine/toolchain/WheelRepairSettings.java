@@ -2,10 +2,11 @@ package org.asaman.engine.toolchain;
 
 import java.util.Optional;
 
-/// The settings for post-processing a wheel with native code, as `auditwheel repair` does.
+/// The settings for running `auditwheel repair` on a wheel with native code.
 ///
-/// @param platform the platform tag to give the wheel, such as `manylinux_2_28` or [#AUTO]. If
-///   empty, the tag stays and no shared libraries are copied into the wheel.
+/// @param platform the wheel's new platform tag, such as `manylinux_2_28` or [#AUTO]. If empty, the
+///   wheel keeps its current tag, and no shared libraries are copied into it
+/// @param strip true to strip symbols from the wheel's binaries
 public record WheelRepairSettings(Optional<String> platform, boolean strip) {
   /// Selects the most widely compatible platform tag.
   public static final String AUTO = "auto";

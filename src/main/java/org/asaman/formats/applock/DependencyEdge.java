@@ -50,12 +50,13 @@ record DependencyEdge(
     return table.strings(key).stream().map(text -> parse(table, text)).toList();
   }
 
-  /// Evaluates a marker, treating conditions such as `extra == "gpu"` as true. They are redundant,
-  /// because Poetry and PDM locks have a separate dependency list for each extra.
+  /// Evaluates a marker, treating conditions such as `extra == "gpu"` as true. Poetry and PDM lock
+  /// files list the dependencies of each extra separately, and asaman follows only the lists of
+  /// enabled extras.
   static boolean evaluateIgnoringExtras(
       TomlTableReader table, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
-        || LockEntryRequirementFactory.evaluateMarker(
-            table, LockEntryRequirementFactory.ignoreVariable("extra", marker.get()), markers, Map.of());
+        || TomlLockEntryParser.evaluateMarker(
+            table, TomlLockEntryParser.ignoreVariable("extra", marker.get()), markers, Map.of());
   }
 }

@@ -45,10 +45,8 @@ public final class DependencyFileFinder {
         : defaultFiles;
   }
 
-  /// Finds the file that lists the project's dependencies, such as `uv.lock` or `requirements.txt`.
-  /// Does not look for `pdm.lock` or `Pipfile.lock`.
-  ///
-  /// If a file is found, `asaman build` builds the dependencies instead of the project itself.
+  /// Finds the project's main dependency file, such as `uv.lock` or `requirements.txt`. Ignores the
+  /// lower-priority files `pdm.lock` and `Pipfile.lock`.
   public static Optional<Path> findPreferred(Path project) {
     return findFirstLock(
             project, precedence -> precedence != LockFileAdapter.Precedence.AFTER_REQUIREMENTS)

@@ -34,11 +34,13 @@ public record DependencyFileReader(
   /// The requirements files that asaman generates start with this text.
   public static final String GENERATED_HEADER = "# Written by asaman";
 
-  /// The requirements selected from a dependency file, and the packages that were omitted.
+  /// The result of filtering a lock or requirements file: the selected requirements and the skipped
+  /// packages.
   ///
-  /// @param nonIndexPackages the file's packages from git, a URL or a path, whether selected or not
+  /// @param nonIndexPackages all packages that come from git, a URL or a path, including skipped
+  ///   ones
   public record SelectionResult(
-      RequirementsFile file, UnselectedPackages omissions, Set<ProjectName> nonIndexPackages) {}
+      RequirementsFile file, SkippedDependencyReport omissions, Set<ProjectName> nonIndexPackages) {}
 
   /// A dependency file before any groups or extras are selected. Exactly one of `lock` and
   /// `requirements` is present.
@@ -63,8 +65,8 @@ public record DependencyFileReader(
                     () -> Marker.ANY_PLATFORM))
             .orElseGet(this::allEntries);
       } catch (AsamanException _) {
-        // Do not fail: the invalid lock file entry may belong to a dependency group that the user
-        // never builds.
+        // The lock file has an invalid entry. Return all entries instead of failing, because the
+        // invalid one may be in a dependency group that the user never builds.
         return allEntries();
       }
     }
@@ -138,12 +140,14 @@ public record DependencyFileReader(
                 .select(selection, problems));
   }
 
-  /// Like [#read], but also reports the packages that other groups, extras or platforms would add.
+  /// Reads the selected requirements from a dependency file. Also reports the packages that were
+  /// skipped because they belong to other groups, extras or platforms.
   public SelectionResult readWithOmissions(Path file, List<Problem> problems) {
     return selectWithOmissions(parse(file), problems);
   }
 
-  /// Selects the requirements of a parsed file, and also reports which packages were left out.
+  /// Filters a file's requirements by group, extra and platform. The result also lists the packages
+  /// that were filtered out.
   public SelectionResult selectWithOmissions(ParsedFile parsedFile, List<Problem> problems) {
     Optional<LockedPackageSelector> lock =
         parsedFile
@@ -159,22 +163,23 @@ public record DependencyFileReader(
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
     if (!problems.isEmpty() || (lock.isEmpty() && !selection.forInstall())) {
-      return new SelectionResult(selectedRequirements, UnselectedPackages.NONE, nonIndexPackages);
+      return new SelectionResult(selectedRequirements, SkippedDependencyReport.NONE, nonIndexPackages);
     }
     return new SelectionResult(
         selectedRequirements,
         lock.map(parsedLock -> parsedLock.findOmissions(selection, selectedRequirements))
             .orElseGet(() ->
-                UnselectedPackages.ofMarkers(
+                SkippedDependencyReport.ofMarkers(
                     selectedRequirements.lines().stream()
                         .filter(line -> !line.appliesTo(markers.get()))
-                        .map(UnselectedPackages::displayName)
+                        .map(SkippedDependencyReport::displayName)
                         .toList())),
         nonIndexPackages);
   }
 
-  /// Gives a piped lock file its usual name: `/dev/stdin` may become `/dev/uv.lock`. Callers
-  /// identify the package manager by that name. Other paths are returned unchanged.
+  /// Returns a made-up path for a lock file that was read from a pipe, because callers detect the
+  /// format by file name. For example, if `/dev/stdin` holds a uv lock file, returns
+  /// `/dev/uv.lock`. Returns all other paths unchanged.
   public static Path withStandardLockName(Path file) {
     return PipedInputBuffer.capturedText(file)
         .flatMap(_ -> PackageManager.detectFormat(file))
@@ -223,7 +228,8 @@ public record DependencyFileReader(
         .toList();
   }
 
-  /// Returns true if asaman generated the file. Such a file lists built wheels instead of sources.
+  /// Returns true if this is a requirements file that asaman generated for installing the built
+  /// wheels.
   public static boolean isWrittenByAsaman(Path file) {
     return Files.isReadable(file)
         && ProjectDependencyFiles.readPrefix(file, GENERATED_HEADER.length())

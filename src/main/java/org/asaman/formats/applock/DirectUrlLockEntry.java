@@ -22,17 +22,17 @@ import org.asaman.formats.toml.TomlTableReader;
 /// A locked package that comes from git, a URL or a path instead of an index. This class handles
 /// all TOML lock formats, because they use nearly the same keys.
 record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Marker> marker) {
-  RequirementLine toRequirement(LockReadingPurpose purpose) {
-    if (purpose == LockReadingPurpose.BUILD && isFolder()) {
-      return LockEntryRequirementFactory.workspaceProject(entry, marker);
+  RequirementLine toRequirement(LockFileReadMode purpose) {
+    if (purpose == LockFileReadMode.BUILD && isFolder()) {
+      return TomlLockEntryParser.workspaceProject(entry, marker);
     }
-    Optional<Version> version = LockEntryRequirementFactory.versionIfValid(entry);
+    Optional<Version> version = TomlLockEntryParser.versionIfValid(entry);
     Optional<String> gitUrl =
         findFirstString("git")
             .or(() ->
                 findFirstString("url").filter(_ -> findStrings("type").anyMatch("git"::equals)));
     Optional<RequirementTarget> buildableTarget =
-        purpose == LockReadingPurpose.INSTALL
+        purpose == LockFileReadMode.INSTALL
             ? Optional.empty()
             : gitUrl.isEmpty()
                 ? parseArchive()
@@ -48,9 +48,9 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
                             gitSource.withRevision(
                                 findFirstString("reference", "requested-revision", "ref"))));
     return buildableTarget
-        .map(target -> LockEntryRequirementFactory.create(entry, target, hashes()))
+        .map(target -> TomlLockEntryParser.create(entry, target, hashes()))
         .orElseGet(() ->
-            LockEntryRequirementFactory.create(
+            TomlLockEntryParser.create(
                 entry,
                 new RequirementTarget.NonIndexDependency(name, version, marker, directSource()),
                 List.of()));

@@ -12,11 +12,11 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// The dependency groups and extras to select from a lock file such as `uv.lock`.
 ///
-/// @param forInstall true if the packages will be installed, which allows wheels; false if they
-///   will be built from source
+/// @param forInstall true to select packages for installing, from wheels or sdists. False to select
+///   packages for building from source
 /// @param groups the groups to add to the default dependencies
-/// @param allGroups true to select all groups, even conflicting ones
-/// @param allExtras true to select all extras, even conflicting ones
+/// @param allGroups true to select all groups, even if they conflict with each other
+/// @param allExtras true to select all extras, even if they conflict with each other
 public record GroupAndExtraSelection(
     boolean forInstall,
     Set<String> groups,
@@ -25,28 +25,28 @@ public record GroupAndExtraSelection(
     boolean allExtras) {
   public static final GroupAndExtraSelection BUILD_DEFAULTS = toBuild(Set.of(), Set.of());
 
-  /// Selects the packages to build, with these groups and extras.
+  /// Creates a selection of groups and extras whose packages will be built from source.
   public static GroupAndExtraSelection toBuild(Set<String> groups, Set<String> extras) {
-    return of(LockReadingPurpose.BUILD, groups, extras);
+    return of(LockFileReadMode.BUILD, groups, extras);
   }
 
   /// Creates a selection of groups and extras for installing packages, as opposed to building them.
   static GroupAndExtraSelection toInstall(Set<String> groups, Set<String> extras) {
-    return of(LockReadingPurpose.INSTALL, groups, extras);
+    return of(LockFileReadMode.INSTALL, groups, extras);
   }
 
   private static GroupAndExtraSelection of(
-      LockReadingPurpose purpose, Set<String> groups, Set<String> extras) {
+      LockFileReadMode purpose, Set<String> groups, Set<String> extras) {
     return new GroupAndExtraSelection(
-        purpose == LockReadingPurpose.INSTALL,
+        purpose == LockFileReadMode.INSTALL,
         groups,
         extras,
         /* allGroups= */ false,
         /* allExtras= */ false);
   }
 
-  LockReadingPurpose purpose() {
-    return forInstall ? LockReadingPurpose.INSTALL : LockReadingPurpose.BUILD;
+  LockFileReadMode purpose() {
+    return forInstall ? LockFileReadMode.INSTALL : LockFileReadMode.BUILD;
   }
 
   public GroupAndExtraSelection withAllGroups() {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Describes one package manager, such as uv or Poetry: how to find and read its lock, and which
-/// commands to suggest to its users.
+/// Finds and reads the lock file of one package manager, such as `uv.lock` or `poetry.lock`. Also
+/// supplies that tool's commands for use in hints, such as `uv lock`.
 public interface LockFileAdapter {
   /// The priority of a lock format, highest first. If a project has several locks or requirements
   /// files, asaman reads the one with the highest priority.
@@ -53,8 +53,8 @@ public interface LockFileAdapter {
     PylockToml.compareWithProject(file, lockCheck);
   }
 
-  /// Returns true if the common build backends never read this lock file. If so, a difference in
-  /// the lock is harmless when comparing an sdist with its git repository.
+  /// Returns true if common build backends ignore this kind of lock file. Such a file cannot affect
+  /// the wheel, so it may differ between an sdist and its git repository.
   default boolean isLockIgnoredByBuilds() {
     return false;
   }
@@ -86,8 +86,8 @@ public interface LockFileAdapter {
   /// Returns the commands that run pip, or its equivalent, in the project's environment.
   ///
   /// @param arguments pip's arguments, quoted for a shell and with a leading space
-  List<String> pipCommands(UserShellContext shell, String arguments);
+  List<String> pipCommands(CommandSuggestionInputs shell, String arguments);
 
   /// Returns a shell expression that expands to the path of the project's virtual environment.
-  String environmentExpression(UserShellContext shell);
+  String environmentExpression(CommandSuggestionInputs shell);
 }

@@ -15,7 +15,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -27,7 +27,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// `uv.lock`). Also explains why the other packages were left out.
 record LockedPackageSelector(
     Path file, ParsedLockFile contents, Supplier<Map<String, String>> markers) {
-  /// Parses a TOML lock from a file or a pipe.
+  /// Parses a TOML lock file, such as `uv.lock`. The path may also be a pipe, such as `/dev/stdin`.
   static TomlTableReader readToml(Path file) {
     String text =
         PipedInputBuffer.capturedText(file)
@@ -37,9 +37,9 @@ record LockedPackageSelector(
 
   /// Returns the requirements for the selected groups and extras.
   ///
-  /// When selecting packages to build, reports malformed entries in `problems`. When selecting
-  /// packages to install, returns malformed entries too, so that `asaman verify` can report each
-  /// one.
+  /// Malformed lock file entries are normally left out and added to `problems`. If
+  /// `selection.forInstall()` is true, they stay in the result instead, so that `asaman verify` can
+  /// report each one.
   RequirementsFile select(GroupAndExtraSelection selection, List<Problem> problems) {
     List<RequirementLine> requirements = new ArrayList<>();
     for (RequirementLine requirement : distinctDependencies(contents.select(selection, markers))) {
@@ -60,7 +60,7 @@ record LockedPackageSelector(
         RequirementTarget target,
         List<Hash> hashes,
         List<LockedFile> files,
-        Optional<PackageIndexReference> index) {}
+        Optional<LockedPackageIndex> index) {}
     Set<Key> seenKeys = new HashSet<>();
     return requirements.stream()
         .filter(
@@ -77,7 +77,7 @@ record LockedPackageSelector(
 
   /// Returns the packages in the application's lock file that will be skipped, grouped by reason. A
   /// package is skipped if the user did not request its group or extra, or if its marker is false.
-  UnselectedPackages findOmissions(
+  SkippedDependencyReport findOmissions(
       GroupAndExtraSelection selection, RequirementsFile selectedRequirements) {
     Set<String> seenPackages =
         displayNames(
@@ -87,12 +87,12 @@ record LockedPackageSelector(
             .collect(Collectors.toCollection(HashSet::new));
     List<String> allPackages =
         distinctDependencies(contents.allEntries()).stream()
-            .map(UnselectedPackages::displayName)
+            .map(SkippedDependencyReport::displayName)
             .distinct()
             .toList();
     List<String> localProjects = selection.forInstall() ? List.of() : findLocalProjects(selection);
     if (seenPackages.containsAll(allPackages) && localProjects.isEmpty()) {
-      return UnselectedPackages.NONE;
+      return SkippedDependencyReport.NONE;
     }
     List<String> unselectedGroups =
         contents.optionalGroups().stream()
@@ -111,7 +111,7 @@ record LockedPackageSelector(
         selection.allExtras()
             ? List.of()
             : findAddedPackages(selection.withAllGroups().withAllExtras(), seenPackages, problems);
-    return new UnselectedPackages(
+    return new SkippedDependencyReport(
         omittedGroups,
         contents instanceof UvLock && !omittedGroups.isEmpty()
             ? UvLock.defaultGroups(file, omittedGroups)
@@ -134,11 +134,11 @@ record LockedPackageSelector(
         .toList();
   }
 
-  /// Returns the additional packages that would be installed with more groups or extras selected.
-  /// Skips the packages in `seenPackages`, and adds the new ones to that set.
+  /// Returns the packages that a wider selection of groups or extras would add.
   ///
-  /// Errors are added to `problems` instead of thrown, because the user did not ask for these
-  /// packages.
+  /// @param seenPackages the packages to skip. The returned packages are added to this set
+  /// @param problems collects errors. They are not fatal, because the user did not request these
+  ///   groups or extras
   private List<String> findAddedPackages(
       GroupAndExtraSelection widerSelection, Set<String> seenPackages, List<Problem> problems) {
     try {
@@ -153,6 +153,6 @@ record LockedPackageSelector(
 
   private Stream<String> displayNames(RequirementsFile selectedRequirements) {
     return selectedRequirements.applicableLines(markers.get()).stream()
-        .map(UnselectedPackages::displayName);
+        .map(SkippedDependencyReport::displayName);
   }
 }

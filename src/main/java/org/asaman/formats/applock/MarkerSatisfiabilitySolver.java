@@ -9,18 +9,19 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Checks if some combination of groups and extras makes a marker true.
+/// Checks whether any combination of dependency groups and extras makes an environment marker true.
 ///
-/// @param selectableNames the possible values of each marker variable, normalized. For example,
-///   `extra` may be `cpu` or `gpu`
+/// @param selectableNames the normalized names of the groups and extras that can be enabled, by
+///   marker variable. For example, `extra` maps to `cpu` and `gpu`
 /// @param conflicts sets of groups or extras that cannot be enabled together
 record MarkerSatisfiabilitySolver(
     TomlTableReader table,
     Map<String, String> markers,
     Map<String, Set<String>> selectableNames,
     List<Set<String>> conflicts) {
-  /// The maximum number of combinations of groups and extras to try. A marker that needs more is
-  /// assumed to be true, because selecting an unneeded package is safer than missing one.
+  /// Limits how many combinations of groups and extras are tried for one marker. If the limit is
+  /// exceeded, the marker is treated as true: including an unneeded package is safer than omitting
+  /// a needed one.
   private static final int MAX_SOLUTIONS = 256;
 
   private static final List<Set<Assignment>> ALWAYS_TRUE = List.of(Set.of());
@@ -45,13 +46,13 @@ record MarkerSatisfiabilitySolver(
         (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
     String name = (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
     if (!selectableNames.getOrDefault(variable, Set.of()).contains(name)) {
-      return LockEntryRequirementFactory.evaluateMarker(table, comparison, markers, selectableNames)
+      return TomlLockEntryParser.evaluateMarker(table, comparison, markers, selectableNames)
           ? ALWAYS_TRUE
           : List.of();
     }
     return Stream.of(true, false)
         .filter(enabled ->
-            LockEntryRequirementFactory.evaluateMarker(
+            TomlLockEntryParser.evaluateMarker(
                 table, comparison, markers, Map.of(variable, enabled ? Set.of(name) : Set.of())))
         .map(enabled -> Set.of(new Assignment(variable, name, enabled)))
         .toList();

@@ -36,12 +36,12 @@ public final class OutdatedLockCheck {
   private DetectableChanges detectableChanges = DetectableChanges.ALL;
   private String manifestName = "pyproject.toml";
 
-  /// The edits to the declared dependencies that can be detected. Some lock formats record too
-  /// little to detect every edit.
+  /// Which changes to a project's dependencies this check can detect. This depends on how much the
+  /// application's lock file records.
   public enum DetectableChanges {
     ALL,
-    /// Adding a dependency to the project is detected, but removing one is not. The application's
-    /// lock file does not record why each package is needed.
+    /// Only added dependencies are detected. A removed dependency goes unnoticed, because the
+    /// application's lock file does not distinguish direct from transitive dependencies.
     ADDITIONS,
     NOTHING
   }
@@ -70,10 +70,10 @@ public final class OutdatedLockCheck {
   }
 
   /// Reads the `pyproject.toml` next to a lock file. Returns empty if `pyproject.toml` is missing
-  /// or has a setting such as `override-dependencies`.
+  /// or overrides dependency versions.
   ///
-  /// In both cases, records that the lock file cannot be checked. Also records this if the
-  /// project's dependencies are `dynamic`.
+  /// As a side effect, disables the outdated-lock check if the result is empty or the project's
+  /// dependencies are `dynamic`.
   Optional<PyprojectDependencies> readPyproject(Path lock) {
     Optional<PyprojectDependencies> project =
         PyprojectDependencies.readNextTo(lock).filter(pyproject -> !pyproject.hasOverrides());
@@ -86,7 +86,7 @@ public final class OutdatedLockCheck {
   /// Compares the output of `pip-compile` or `uv pip compile` with its source, such as
   /// `requirements.in`. Does nothing for a handwritten requirements file.
   private void compareCompiledRequirements(Path file) {
-    PipCompileOutput compiledFile = PipCompileOutput.read(file);
+    PipCompileOutputReader compiledFile = PipCompileOutputReader.read(file);
     if (!compiledFile.isCompiled()) {
       return;
     }
@@ -199,7 +199,7 @@ public final class OutdatedLockCheck {
             .collect(Collectors.toSet());
     if (!project.hasDynamicDependencies()) {
       entries.stream()
-          .flatMap(entry -> LockEntryRequirementFactory.nameIfValid(entry).stream())
+          .flatMap(entry -> TomlLockEntryParser.nameIfValid(entry).stream())
           .filter(name -> !requiredNames.contains(name))
           .forEach(name -> unneededPackages.add(name.value()));
     }
@@ -213,8 +213,8 @@ public final class OutdatedLockCheck {
     return workspaceFolders.get();
   }
 
-  /// Records that this check is incomplete. For example, it may notice added dependencies but not
-  /// removed ones.
+  /// Records that only some kinds of changes to the project can be detected. For example, the check
+  /// may find added dependencies but miss removed ones.
   void limitDetectionTo(DetectableChanges limit) {
     detectableChanges = limit;
   }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -21,10 +21,10 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// Decides which of the built packages to install. Implements options such as `--no-dev` and
 /// `--package`, with the same meaning as in uv.
 ///
-/// @param selectionOverride groups and extras from the command line, to install instead of the
-///   configured ones
-/// @param excludedGroups normalized group names
-/// @param members the workspace members to install; empty for all
+/// @param selectionOverride the groups and extras given on the command line, which override the
+///   project's settings
+/// @param excludedGroups the normalized names of the dependency groups to skip
+/// @param members the workspace members to install; an empty set means all members
 public record PackageInstallFilter(
     Optional<GroupAndExtraSelection> selectionOverride,
     Set<String> excludedGroups,
@@ -53,9 +53,9 @@ public record PackageInstallFilter(
 
   /// Decides which workspace members to install, and throws if `--package` names an unknown one.
   ///
-  /// Without `--package`, selects the member that contains `workingFolder`, as uv does. At the
-  /// workspace root, selects all members, unless `uv.lock` says that they cannot be installed
-  /// together.
+  /// Without `--package`, the working folder decides:
+  /// - in a member's folder, only that member is installed, as in uv
+  /// - at the workspace root, all members are installed, or only the root project if they conflict
   public PackageInstallFilter resolveMembers(
       DependencyFileReader.ParsedFile input, Path workingFolder) {
     Map<ProjectName, Path> memberFolders =
@@ -71,10 +71,10 @@ public record PackageInstallFilter(
               : "name one of " + memberNames);
     }
     Optional<ProjectName> currentMember =
-        findEnclosingMember(memberFolders, RealPath.of(workingFolder));
+        findEnclosingMember(memberFolders, PathCanonicalizer.of(workingFolder));
     boolean atRoot =
         currentMember.equals(
-            findEnclosingMember(memberFolders, RealPath.of(input.file().resolveSibling(""))));
+            findEnclosingMember(memberFolders, PathCanonicalizer.of(input.file().resolveSibling(""))));
     if (!members.isEmpty() || (atRoot && !input.hasConflictingMembers())) {
       return this;
     }
@@ -101,8 +101,9 @@ public record PackageInstallFilter(
     return requirements.stream().filter(requirement -> requirement.appliesTo(markers)).toList();
   }
 
-  /// Returns a predicate that tests whether a requirement is among `installedRequirements`. If this
-  /// filter excludes no dependencies, the predicate is always true.
+  /// Returns a predicate that tests whether a requirement will be installed. Looks it up in
+  /// `installedRequirements` only if the user's options can exclude dependencies. Otherwise every
+  /// requirement passes.
   public Predicate<RequirementLine> toPredicate(List<RequirementLine> installedRequirements) {
     Function<RequirementLine, List<?>> toKey =
         requirement -> List.of(requirement.origin(), requirement.project());
@@ -122,7 +123,7 @@ public record PackageInstallFilter(
     return members.isEmpty()
         ? workspaceProject
             .folder()
-            .filter(folder -> RealPath.of(folder.path()).equals(RealPath.of(root)))
+            .filter(folder -> PathCanonicalizer.of(folder.path()).equals(PathCanonicalizer.of(root)))
             .isPresent()
         : workspaceProject.name().map(Set::of).equals(Optional.of(members));
   }
@@ -132,7 +133,7 @@ public record PackageInstallFilter(
       DependencyFileReader.ParsedFile input, Map<String, String> markers) {
     UvLock lock = asUvLock(input).orElseThrow();
     Optional<ProjectName> rootMember =
-        findEnclosingMember(lock.memberFolders(), RealPath.of(input.file().resolveSibling("")));
+        findEnclosingMember(lock.memberFolders(), PathCanonicalizer.of(input.file().resolveSibling("")));
     Set<String> groups = Set.copyOf(defaultGroups(input));
     return of(
             /* noDev= */ false,
@@ -151,9 +152,8 @@ public record PackageInstallFilter(
         .toList();
   }
 
-  /// Returns the groups and extras to install, after applying options such as `--no-dev`.
-  ///
-  /// @param buildSelection the groups and extras whose packages were built
+  /// Returns the groups and extras to install. Starts with those selected for the build, and
+  /// applies install options such as `--no-dev`.
   public GroupAndExtraSelection effectiveSelection(
       DependencyFileReader.ParsedFile input, GroupAndExtraSelection buildSelection) {
     GroupAndExtraSelection selection =
@@ -182,8 +182,8 @@ public record PackageInstallFilter(
         .withAll(/* addAllGroups= */ false, selection.allExtras());
   }
 
-  /// Adds the default groups if the selection names a group, because uv's `--group` extends the
-  /// defaults instead of replacing them.
+  /// Adds the project's default dependency groups if the user passed `--group`. As in uv, that
+  /// option extends the defaults instead of replacing them.
   private static GroupAndExtraSelection withDefaultGroups(
       GroupAndExtraSelection explicitSelection,
       DependencyFileReader.ParsedFile input,

@@ -12,12 +12,11 @@ import org.asaman.formats.requirements.PipedInputBuffer;
 
 /// The package managers whose projects asaman reads.
 ///
-/// Each has three adapters: a [LockFileAdapter] for its lock and commands, a
-/// `PackageManagerSettingsAdapter` for its indexes and build settings, and an `EnvironmentAdapter`
-/// for its virtual environment.
+/// To support a new one, implement [LockFileAdapter], `PackageManagerSettingsAdapter` and
+/// `EnvironmentAdapter`.
 ///
-/// Lock formats are detected in the order of these constants. Keep [#PIP] last: it recognizes
-/// `pylock.toml` by the `lock-version` key, which `poetry.lock` also has.
+/// Lock file formats are tried in the order of these constants. Keep [#PIP] last, or `poetry.lock`
+/// would be mistaken for `pylock.toml`: both have a `lock-version` key.
 public enum PackageManager {
   UV,
   POETRY,
@@ -50,8 +49,8 @@ public enum PackageManager {
         .orElseGet(() -> InlineScriptMetadata.readForLock(input).isPresent() ? UV : PIP);
   }
 
-  /// Returns the package manager that a lock file or requirements file belongs to. For a
-  /// `pylock.toml`, takes the file's `created-by` key into account.
+  /// Returns the package manager that maintains a lock or requirements file. Several tools write
+  /// `pylock.toml`, so that file's `created-by` key is checked first.
   public static PackageManager ownerOf(Path input) {
     String header =
         input.toString().endsWith(".toml")
@@ -65,15 +64,16 @@ public enum PackageManager {
         .orElseGet(() -> of(input));
   }
 
-  /// Returns the package manager for a tool-specific lock name, such as `poetry.lock`. Returns
-  /// empty for `pylock.toml`, script locks and requirements files.
+  /// Returns the package manager whose standard lock file has this name, such as Poetry for
+  /// `poetry.lock`. Returns empty for other names, including `pylock.toml` and `script.py.lock`.
   public static Optional<PackageManager> ofLockName(Path file) {
     String name = String.valueOf(file.getFileName());
     return find(manager -> manager != PIP && manager.lockAdapter().lockName().equals(name));
   }
 
-  /// Looks up a package manager by the `created-by` value of a `pylock.toml`. Returns empty for
-  /// tools that only export this format, such as uv.
+  /// Returns the package manager named by `created-by` in a `pylock.toml`, if it can use that file
+  /// as its main lock file. For example, returns empty for uv, whose main lock file is always
+  /// `uv.lock`.
   static Optional<PackageManager> ofPylockCreator(String createdBy) {
     return find(manager ->
         manager.lockAdapter().canUsePylockAsMainLock()

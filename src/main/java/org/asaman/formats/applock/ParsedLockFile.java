@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
-/// A parsed lock such as `uv.lock` or `poetry.lock`, with one implementation per format. A
-/// malformed entry is returned as a [RequirementTarget.Invalid] instead of failing the whole file.
+/// An application's parsed lock file, such as `uv.lock` or `poetry.lock`. A malformed package entry
+/// is marked as invalid, and the other entries remain usable.
 interface ParsedLockFile {
   /// Returns the requirements that the package manager installs for the selected groups and extras.
   /// The caller must still evaluate any markers on them.

@@ -53,7 +53,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
           .toRequirements(
               entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
     }
-    return LockEntryRequirementFactory.convertEntries(
+    return TomlLockEntryParser.convertEntries(
         entries,
         entry -> {
           List<String> entryGroups = entry.parseEach("groups", ProjectName::normalize);
@@ -62,7 +62,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                   && entry
                       .parseOptional("marker", Marker::parse)
                       .map(marker ->
-                          LockEntryRequirementFactory.evaluateMarker(entry, marker, markers.get(), Map.of()))
+                          TomlLockEntryParser.evaluateMarker(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -70,35 +70,35 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         });
   }
 
-  private ReachableLockEntries findReachable(
+  private DependencyWalkResult findReachable(
       PyprojectDependencies project, Set<String> selectedGroups, Map<String, String> markers) {
     List<DependencyEdge> roots = new ArrayList<>(project.dependencies());
     roots.addAll(project.groupDependencies(selectedGroups));
     selectedGroups.forEach(name -> roots.addAll(project.extraDependencies(name)));
-    return new LegacyLockDependencyWalker.Graph(
-            project, LockEntryRequirementFactory.groupByName(entries), PdmLock::dependenciesOf, markers)
+    return new LegacyLockFileResolver.Graph(
+            project, TomlLockEntryParser.groupByName(entries), PdmLock::dependenciesOf, markers)
         .findReachable(roots);
   }
 
   /// Returns the dependencies of a `pdm.lock` entry.
   ///
-  /// PDM writes separate entries for `httpx` and `httpx[http2]`. The dependencies of the second
-  /// entry are returned only if the requested extra is `http2`.
-  private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String extra) {
+  /// PDM writes a separate entry for a package with extras, such as `httpx[http2]`. For that entry,
+  /// the result is empty unless `requestedExtra` is `http2`.
+  private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String requestedExtra) {
     List<String> extras = entry.parseEach("extras", ProjectName::normalize);
-    return extras.isEmpty() || extras.contains(extra)
+    return extras.isEmpty() || extras.contains(requestedExtra)
         ? DependencyEdge.parseAll(entry, "dependencies")
         : List.of();
   }
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryRequirementFactory.convertEntries(
+    return TomlLockEntryParser.convertEntries(
         entries,
         entry ->
             Optional.of(
                 toRequirement(
-                    entry, entry.parseOptional("marker", Marker::parse), LockReadingPurpose.INSTALL)));
+                    entry, entry.parseOptional("marker", Marker::parse), LockFileReadMode.INSTALL)));
   }
 
   @Override
@@ -121,7 +121,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                     Stream.concat(pyproject.groups().stream(), pyproject.extras().stream()));
     return Stream.concat(
             declaredGroups,
-            LockEntryRequirementFactory.collectNames(entries, entry -> entry.strings("groups")).stream())
+            TomlLockEntryParser.collectNames(entries, entry -> entry.strings("groups")).stream())
         .map(ProjectName::normalize)
         .distinct()
         .toList();
@@ -141,7 +141,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, LockReadingPurpose purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry::has).findFirst();
     if (sourceKey.isEmpty()) {
@@ -150,14 +150,14 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
               ? entry.tables("files")
               : metadata.tableOrEmpty("files").tables(name + " " + entry.string("version"));
       return files.isEmpty()
-          ? LockEntryRequirementFactory.pinned(entry, name, List.of(), marker)
-          : LockEntryRequirementFactory.indexRelease(entry, files, marker, purpose);
+          ? TomlLockEntryParser.pinned(entry, name, List.of(), marker)
+          : TomlLockEntryParser.indexRelease(entry, files, marker, purpose);
     }
     String key = sourceKey.get();
     if (Set.of("url", "path").contains(key)
-        && LockEntryRequirementFactory.isWorkspaceProjectPath(
+        && TomlLockEntryParser.isWorkspaceProjectPath(
             entry.string(key).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
-      return LockEntryRequirementFactory.workspaceProject(entry, marker);
+      return TomlLockEntryParser.workspaceProject(entry, marker);
     }
     return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
   }

@@ -37,13 +37,13 @@ final class PdmLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(UserShellContext shell, String arguments) {
+  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
     String runCommand = shell.withProjectOption("pdm run", "-p");
     return List.of(runCommand + " python -m ensurepip", runCommand + " python -m pip" + arguments);
   }
 
   @Override
-  public String environmentExpression(UserShellContext shell) {
+  public String environmentExpression(CommandSuggestionInputs shell) {
     return ShellTokenizer.quote(shell.project().resolve(".venv"));
   }
 

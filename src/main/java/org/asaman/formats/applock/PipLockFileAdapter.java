@@ -35,14 +35,14 @@ final class PipLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(UserShellContext shell, String arguments) {
+  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
     // Pass --no-config, because a `no-binary` setting would make uv refuse to install wheels.
     return List.of(
         shell.hasPip().getAsBoolean() ? "pip" + arguments : "uv pip" + arguments + " --no-config");
   }
 
   @Override
-  public String environmentExpression(UserShellContext shell) {
+  public String environmentExpression(CommandSuggestionInputs shell) {
     return "\"$VIRTUAL_ENV\"";
   }
 

@@ -36,12 +36,12 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(UserShellContext shell, String arguments) {
+  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
     return List.of(baseCommand(shell) + " run pip" + arguments);
   }
 
   @Override
-  public String environmentExpression(UserShellContext shell) {
+  public String environmentExpression(CommandSuggestionInputs shell) {
     return "\"$(" + baseCommand(shell) + " --venv)\"";
   }
 
@@ -61,7 +61,7 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
         .ifPresent(pipfile -> pipfile.dependencies().forEach(lockCheck::checkLocked));
   }
 
-  private static String baseCommand(UserShellContext shell) {
+  private static String baseCommand(CommandSuggestionInputs shell) {
     return shell.isInProject()
         ? "pipenv"
         : "PIPENV_PIPFILE=" + ShellTokenizer.quote(shell.project().resolve("Pipfile")) + " pipenv";

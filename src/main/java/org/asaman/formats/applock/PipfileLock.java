@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LocalProjectFolder;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
@@ -63,7 +63,7 @@ final class PipfileLock implements ParsedLockFile {
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
-          .map(text -> LockEntryRequirementFactory.ignoreVariable("dependency_groups", Marker.parse(text)));
+          .map(text -> TomlLockEntryParser.ignoreVariable("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {
@@ -194,7 +194,7 @@ final class PipfileLock implements ParsedLockFile {
   @Override
   public List<RequirementLine> allEntries() {
     return convertEntries(
-        entry -> Optional.of(toRequirement(entry, entry.marker(), LockReadingPurpose.INSTALL)));
+        entry -> Optional.of(toRequirement(entry, entry.marker(), LockFileReadMode.INSTALL)));
   }
 
   @Override
@@ -234,7 +234,7 @@ final class PipfileLock implements ParsedLockFile {
   }
 
   private RequirementLine toRequirement(
-      Entry entry, Optional<Marker> marker, LockReadingPurpose purpose) {
+      Entry entry, Optional<Marker> marker, LockFileReadMode purpose) {
     ProjectName name = ProjectName.of(entry.name());
     Optional<String> sourceKey =
         DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
@@ -259,8 +259,8 @@ final class PipfileLock implements ParsedLockFile {
         .filter(Set.of("file", "path")::contains)
         .flatMap(entry::text)
         .filter(path ->
-            LockEntryRequirementFactory.isWorkspaceProjectPath(path, editable)
-                || (purpose == LockReadingPurpose.BUILD
+            TomlLockEntryParser.isWorkspaceProjectPath(path, editable)
+                || (purpose == LockFileReadMode.BUILD
                     && !path.contains("://")
                     && DirectUrlLockEntry.parseArchive(path, file, name, marker).isEmpty()))
         .isPresent()) {
@@ -273,7 +273,7 @@ final class PipfileLock implements ParsedLockFile {
                   .flatMap(location -> LocalProjectFolder.resolve(location, editable, file))));
     }
     Optional<RequirementTarget> buildableTarget =
-        purpose == LockReadingPurpose.INSTALL
+        purpose == LockFileReadMode.INSTALL
             ? Optional.empty()
             : entry
                 .text(sourceKey.get())
@@ -301,7 +301,7 @@ final class PipfileLock implements ParsedLockFile {
 
   /// Looks up a package index by name in the lock's `_meta.sources`. If `name` is empty, returns
   /// the first index.
-  private Optional<PackageIndexReference> findIndex(Optional<String> name) {
+  private Optional<LockedPackageIndex> findIndex(Optional<String> name) {
     JsonNode source =
         meta.path("sources")
             .valueStream()
@@ -309,7 +309,7 @@ final class PipfileLock implements ParsedLockFile {
                 candidate -> name.isEmpty() || candidate.path("name").stringValueOpt().equals(name))
             .findFirst()
             .orElse(JSON.missingNode());
-    return PackageIndexReference.of(
+    return LockedPackageIndex.of(
         source.path("url").stringValueOpt(), name.or(() -> source.path("name").stringValueOpt()));
   }
 
@@ -318,8 +318,9 @@ final class PipfileLock implements ParsedLockFile {
     Pipfile.readForCheck(lockFile, lockCheck)
         .ifPresent(pipfile -> {
           pipfile.dependencies().forEach(lockCheck::checkLocked);
-          // If the Pipfile names no index, Pipenv hashes the default index of the machine that
-          // created the lock. That index is unknown here, so the hash cannot be checked.
+          // Pipfile.lock stores a hash of the Pipfile. If the Pipfile has no [[source]] table, that
+          // hash includes the default index URL of whoever ran `pipenv lock`. We do not know that
+          // URL, so we cannot check the hash.
           if (!pipfile.root().has("source")) {
             lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
           } else if (!pipfile.contentHashes().contains(pipfileHash())) {

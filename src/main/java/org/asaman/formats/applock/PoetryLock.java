@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -21,8 +21,8 @@ import org.asaman.formats.toml.TomlTableReader;
 /// group is always selected.
 ///
 /// @param project supplies `pyproject.toml`; needed only if Poetry 1 wrote the lock file
-/// @param fileKeys the keys of the legacy `[metadata.files]` table by normalized package name, such
-///   as `PyYAML` for `pyyaml`
+/// @param fileKeys maps a normalized name (`pyyaml`) to its spelling (`PyYAML`) in the
+///   `[metadata.files]` table of old lock files
 record PoetryLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
@@ -45,7 +45,7 @@ record PoetryLock(
     return new PoetryLock(
         root,
         entries,
-        LockEntryRequirementFactory.groupByName(entries),
+        TomlLockEntryParser.groupByName(entries),
         version.matches("1\\..|2\\.0"),
         () -> PyprojectDependencies.readNextTo(file),
         metadata.tableOrEmpty("files").keys().stream()
@@ -64,7 +64,7 @@ record PoetryLock(
       return selectFromPoetry1(selection, markers);
     }
     Map<String, Set<String>> selectedExtras = Map.of("extra", selection.filterExtras(knownExtras));
-    return LockEntryRequirementFactory.convertEntries(
+    return TomlLockEntryParser.convertEntries(
         entries,
         entry -> {
           List<Optional<Marker>> groupMarkers =
@@ -78,11 +78,11 @@ record PoetryLock(
             // Preserve the package's environment marker, so that it appears in generated
             // requirements files.
             Optional<Marker> mainMarker = groupMarkers.getFirst();
-            return LockEntryRequirementFactory.convertWithMarker(
+            return TomlLockEntryParser.convertWithMarker(
                 entry,
                 mainMarker,
                 markers,
-                () -> toRequirement(entry, mainMarker, LockReadingPurpose.BUILD));
+                () -> toRequirement(entry, mainMarker, LockFileReadMode.BUILD));
           }
           boolean isNeeded =
               groupMarkers.stream()
@@ -92,7 +92,7 @@ record PoetryLock(
                               ? new MarkerSatisfiabilitySolver(
                                       entry, markers.get(), selectedExtras, List.of())
                                   .isSatisfiable(marker.get())
-                              : LockEntryRequirementFactory.evaluateMarker(
+                              : TomlLockEntryParser.evaluateMarker(
                                   entry, marker.get(), markers.get(), selectedExtras)));
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -105,14 +105,14 @@ record PoetryLock(
   private List<RequirementLine> selectFromPoetry1(
       GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
     PoetryV1PackageSelector selector = new PoetryV1PackageSelector(packages, selection);
-    ReachableLockEntries reachable =
+    DependencyWalkResult reachable =
         project
             .get()
             .map(pyproject -> selector.findReachable(pyproject, markers.get()))
-            .orElseGet(() -> new ReachableLockEntries(new HashSet<>(entries), new ArrayList<>()));
+            .orElseGet(() -> new DependencyWalkResult(new HashSet<>(entries), new ArrayList<>()));
     Set<ProjectName> extraPackages = selector.packagesOfSelectedExtras(root.tableOrEmpty("extras"));
     List<RequirementLine> requirements =
-        LockEntryRequirementFactory.convertEntries(
+        TomlLockEntryParser.convertEntries(
             entries,
             entry ->
                 reachable.entries().contains(entry)
@@ -125,11 +125,11 @@ record PoetryLock(
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryRequirementFactory.convertEntries(
+    return TomlLockEntryParser.convertEntries(
         entries,
         entry ->
             Optional.of(
-                toRequirement(entry, markerForGroup(entry, MAIN_GROUP), LockReadingPurpose.INSTALL)));
+                toRequirement(entry, markerForGroup(entry, MAIN_GROUP), LockFileReadMode.INSTALL)));
   }
 
   @Override
@@ -137,7 +137,7 @@ record PoetryLock(
     List<String> groups =
         isPoetry1
             ? project.get().map(PyprojectDependencies::groups).orElse(List.of())
-            : LockEntryRequirementFactory.collectNames(entries, PoetryLock::groupsOf);
+            : TomlLockEntryParser.collectNames(entries, PoetryLock::groupsOf);
     return groups.stream().filter(group -> !group.equals(MAIN_GROUP)).toList();
   }
 
@@ -163,21 +163,21 @@ record PoetryLock(
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, LockReadingPurpose purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.optionalString("type").orElse("");
     if (type.equals("directory")
-        && LockEntryRequirementFactory.isWorkspaceProjectPath(
+        && TomlLockEntryParser.isWorkspaceProjectPath(
             source.string("url"), entry.isTrue("develop"))) {
-      return LockEntryRequirementFactory.workspaceProject(entry, marker);
+      return TomlLockEntryParser.workspaceProject(entry, marker);
     }
     if (DIRECT_SOURCE_TYPES.contains(type)) {
       return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
     }
-    return LockEntryRequirementFactory.withIndex(
-        PackageIndexReference.of(source.optionalString("url"), source.optionalString("reference")),
-        LockEntryRequirementFactory.indexRelease(entry, filesOf(entry, name), marker, purpose));
+    return TomlLockEntryParser.withIndex(
+        LockedPackageIndex.of(source.optionalString("url"), source.optionalString("reference")),
+        TomlLockEntryParser.indexRelease(entry, filesOf(entry, name), marker, purpose));
   }
 
   /// Returns the wheels and sdists of a locked package. Old locks (format 1.x) put all versions of

@@ -36,12 +36,12 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(UserShellContext shell, String arguments) {
+  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
     return List.of(baseCommand(shell) + " run pip" + arguments);
   }
 
   @Override
-  public String environmentExpression(UserShellContext shell) {
+  public String environmentExpression(CommandSuggestionInputs shell) {
     return "\"$(" + baseCommand(shell) + " env info --path)\"";
   }
 
@@ -65,7 +65,7 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
     return Optional.of("poetry-repository-" + indexName);
   }
 
-  private static String baseCommand(UserShellContext shell) {
+  private static String baseCommand(CommandSuggestionInputs shell) {
     return shell.withProjectOption("poetry", "-P");
   }
 }

@@ -21,7 +21,7 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
 
   @Override
   public Optional<ProjectName> name() {
-    return LockEntryRequirementFactory.nameIfValid(poetryTable());
+    return TomlLockEntryParser.nameIfValid(poetryTable());
   }
 
   @Override

@@ -14,24 +14,24 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Selects packages from a Poetry 1 lock, whose entries record neither groups nor markers.
 record PoetryV1PackageSelector(
     Map<ProjectName, List<TomlTableReader>> packages, GroupAndExtraSelection selection) {
-  /// Finds the locked packages that the project and its selected groups depend on, transitively.
+  /// Finds the transitive dependencies of the project and its selected groups in `poetry.lock`.
   ///
-  /// Like Poetry, this follows all extras. The caller removes the packages of unselected extras
-  /// afterwards.
-  ReachableLockEntries findReachable(PyprojectDependencies project, Map<String, String> markers) {
+  /// As in Poetry, the result includes the dependencies of all the project's extras. The caller
+  /// must filter out the unwanted ones.
+  DependencyWalkResult findReachable(PyprojectDependencies project, Map<String, String> markers) {
     var graph =
-        new LegacyLockDependencyWalker.Graph(
+        new LegacyLockFileResolver.Graph(
             project, packages, PoetryV1PackageSelector::dependenciesOf, markers);
     List<DependencyEdge> mainDependencies = new ArrayList<>(project.dependencies());
     project.extras().forEach(extra -> mainDependencies.addAll(project.extraDependencies(extra)));
-    ReachableLockEntries reachable =
+    DependencyWalkResult reachable =
         graph.findReachable(
             Stream.concat(
                     mainDependencies.stream(),
                     project.groupDependencies(selection.filterGroups(project.groups())).stream())
                 .toList());
-    // A dependency group can force a package to a lower version. An install without groups would
-    // use a higher version, so include that version too.
+    // Also select the versions that an install without groups would use. They can differ: if the
+    // `dev` group requires `foo<2`, Poetry may install foo 1 with that group and foo 2 without it.
     if (selection.allGroups()) {
       reachable.entries().addAll(graph.findReachable(mainDependencies).entries());
     }
@@ -49,7 +49,7 @@ record PoetryV1PackageSelector(
     while (!queue.isEmpty()) {
       ProjectName name = queue.remove();
       if (names.add(name)) {
-        LockEntryRequirementFactory.collectNames(
+        TomlLockEntryParser.collectNames(
                 packages.getOrDefault(name, List.of()),
                 entry -> entry.tableOrEmpty("dependencies").keys())
             .forEach(key -> ProjectName.tryParse(key).ifPresent(queue::add));

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -43,24 +43,24 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     Map<String, Set<String>> extrasAndGroups =
         Map.of(
             "extras", selection.filterExtras(root.strings("extras")), "dependency_groups", groups);
-    return LockEntryRequirementFactory.convertEntries(
+    return TomlLockEntryParser.convertEntries(
         root.tables("packages"),
         entry -> {
           Optional<Marker> marker = entry.parseOptional("marker", Marker::parse);
-          // Copy a marker such as `sys_platform == "linux"` into the requirement, so that it
-          // appears in generated requirements files. A marker that tests extras or groups is
-          // evaluated below and then dropped.
+          // When building, keep a marker such as `sys_platform == "linux"`, so that generated
+          // requirements files include it. When installing, or if the marker tests extras or
+          // groups, evaluate the marker now instead.
           if (marker.isEmpty()
               || (!selection.forInstall()
                   && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
-            return LockEntryRequirementFactory.convertWithMarker(
+            return TomlLockEntryParser.convertWithMarker(
                 entry, marker, markers, () -> toRequirement(entry, marker, selection.purpose()));
           }
           boolean isNeeded =
               selection.hasAllGroupsOrExtras()
                   ? new MarkerSatisfiabilitySolver(entry, markers.get(), extrasAndGroups, List.of())
                       .isSatisfiable(marker.get())
-                  : LockEntryRequirementFactory.evaluateMarker(
+                  : TomlLockEntryParser.evaluateMarker(
                       entry, marker.get(), markers.get(), extrasAndGroups);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -70,12 +70,12 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryRequirementFactory.convertEntries(
+    return TomlLockEntryParser.convertEntries(
         root.tables("packages"),
         entry ->
             Optional.of(
                 toRequirement(
-                    entry, entry.parseOptional("marker", Marker::parse), LockReadingPurpose.INSTALL)));
+                    entry, entry.parseOptional("marker", Marker::parse), LockFileReadMode.INSTALL)));
   }
 
   @Override
@@ -84,7 +84,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, LockReadingPurpose purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     List<TomlTableReader> sdist = entry.optionalTable("sdist").stream().toList();
     List<TomlTableReader> files =
@@ -96,24 +96,24 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     if (entry
         .optionalTable("directory")
         .filter(directory ->
-            LockEntryRequirementFactory.isWorkspaceProjectPath(
+            TomlLockEntryParser.isWorkspaceProjectPath(
                 directory.string("path"), directory.isTrue("editable")))
         .isPresent()) {
-      return LockEntryRequirementFactory.workspaceProject(entry, marker);
+      return TomlLockEntryParser.workspaceProject(entry, marker);
     }
     if (files.isEmpty()) {
-      return purpose == LockReadingPurpose.BUILD && entry.has("archive")
+      return purpose == LockFileReadMode.BUILD && entry.has("archive")
           ? toArchiveRequirement(entry.table("archive"), name, marker)
           : new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
     }
-    return LockEntryRequirementFactory.withIndex(
-        PackageIndexReference.of(entry.optionalString("index"), Optional.empty()),
-        LockEntryRequirementFactory.pinnedWithFiles(
+    return TomlLockEntryParser.withIndex(
+        LockedPackageIndex.of(entry.optionalString("index"), Optional.empty()),
+        TomlLockEntryParser.pinnedWithFiles(
             entry,
             name,
             files,
             file ->
-                purpose == LockReadingPurpose.INSTALL || sdist.contains(file)
+                purpose == LockFileReadMode.INSTALL || sdist.contains(file)
                     ? requireStrongHashes(file, name)
                     : readStrongHashes(file),
             marker,
@@ -159,7 +159,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
                 marker)
             : new RequirementTarget.Url(
                 Optional.of(name), new TreeSet<>(), archive.httpUrl("url"), marker);
-    return LockEntryRequirementFactory.create(archive, target, hashes);
+    return TomlLockEntryParser.create(archive, target, hashes);
   }
 
   @Override
@@ -179,10 +179,10 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
         .comparePylock(lockFile, lockCheck);
   }
 
-  /// Compares a `pylock.toml` with `pyproject.toml`. Skips locks that may cover only part of the
-  /// project, such as `pylock.dev.toml`.
+  /// Checks that `pylock.toml` satisfies the dependencies in `pyproject.toml`. Skips a file such as
+  /// `pylock.dev.toml`, which may list only some of the dependencies.
   static void compareWithProject(Path file, OutdatedLockCheck lockCheck) {
-    if (file.endsWith("pylock.toml") && !PipCompileOutput.read(file).isPartial()) {
+    if (file.endsWith("pylock.toml") && !PipCompileOutputReader.read(file).isPartial()) {
       lockCheck
           .readPyproject(file)
           .ifPresent(project -> lockCheck.checkLocked(project.dependencies(), project));

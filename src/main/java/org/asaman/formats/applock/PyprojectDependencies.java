@@ -39,8 +39,8 @@ record PyprojectDependencies(TomlTableReader root) {
         .toList();
   }
 
-  /// Returns true if the project has a setting such as uv's `override-dependencies`. The lock may
-  /// then differ from the declared requirements.
+  /// Returns true if the project has a setting such as uv's `override-dependencies`. The versions
+  /// in its lock file (such as `uv.lock`) may then violate the requirements in `pyproject.toml`.
   boolean hasOverrides() {
     return toolSections().anyMatch(PyprojectToolSection::hasOverrides);
   }
@@ -52,7 +52,7 @@ record PyprojectDependencies(TomlTableReader root) {
   }
 
   Optional<ProjectName> name() {
-    return LockEntryRequirementFactory.nameIfValid(projectTable())
+    return TomlLockEntryParser.nameIfValid(projectTable())
         .or(() -> toolSections().flatMap(tool -> tool.name().stream()).findFirst());
   }
 

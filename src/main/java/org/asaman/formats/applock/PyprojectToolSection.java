@@ -38,9 +38,11 @@ interface PyprojectToolSection {
     return List.of();
   }
 
-  /// Returns the dependencies of the group with this normalized name.
+  /// Returns the direct dependencies of a dependency group.
   ///
-  /// @param includeGroup receives the name of each group that this group includes
+  /// @param name the group's normalized name
+  /// @param includeGroup called with the name of each nested group, such as `test` if `dev`
+  ///   includes `test`
   default List<DependencyEdge> groupDependencies(String name, Consumer<String> includeGroup) {
     return List.of();
   }

@@ -30,19 +30,19 @@ final class UvDependencyWalker {
   private final List<Set<String>> conflicts;
   private final Deque<Visit> queue = new ArrayDeque<>();
 
-  /// The projects, extras and groups enabled so far, named as in the markers of `uv.lock`. For
-  /// example, `extra-3-app-gpu` is the `gpu` extra of `app`.
+  /// The projects, extras and groups that are enabled so far, in the notation of `uv.lock`. For
+  /// example, `app[gpu]` is written as `extra-3-app-gpu`, where 3 is the length of "app".
   private final Set<String> activeItems = new HashSet<>();
 
-  /// If true, a dependency's marker only has to match some subset of the enabled extras and groups.
-  /// This is used when they may be mutually exclusive, as with `--all-extras`.
-  private boolean matchAnySubset;
+  /// True if the enabled extras and groups may conflict with each other, as with `--all-extras`. A
+  /// dependency is then included if any combination of them satisfies its marker.
+  private boolean selectionMayConflict;
 
   UvDependencyWalker(UvLock lock, Map<String, String> markers, GroupAndExtraSelection selection) {
     this.lock = lock;
     this.markers = markers;
     this.selection = selection;
-    packages = LockEntryRequirementFactory.groupByName(lock.entries());
+    packages = TomlLockEntryParser.groupByName(lock.entries());
     conflicts =
         lock.root().tableLists("conflicts").stream()
             .map(items ->
@@ -53,25 +53,25 @@ final class UvDependencyWalker {
             .toList();
   }
 
-  ReachableLockEntries findReachable() {
+  DependencyWalkResult findReachable() {
     // A dependency can enable an extra, which may change markers that were already evaluated. So
     // repeat the walk until no new extra is enabled.
     while (true) {
       int previousCount = activeItems.size();
-      matchAnySubset =
+      selectionMayConflict =
           selection.hasAllGroupsOrExtras()
               || conflicts.stream()
                   .anyMatch(
                       conflict -> conflict.stream().filter(activeItems::contains).count() > 1);
-      ReachableLockEntries reachable = walkOnce();
+      DependencyWalkResult reachable = walkOnce();
       if (activeItems.size() == previousCount) {
         return reachable;
       }
     }
   }
 
-  private ReachableLockEntries walkOnce() {
-    ReachableLockEntries reachable = new ReachableLockEntries();
+  private DependencyWalkResult walkOnce() {
+    DependencyWalkResult reachable = new DependencyWalkResult();
     enqueueRoots(reachable);
     Set<Visit> visited = new HashSet<>();
     while (!queue.isEmpty()) {
@@ -92,7 +92,7 @@ final class UvDependencyWalker {
     return reachable;
   }
 
-  private void enqueueRoots(ReachableLockEntries reachable) {
+  private void enqueueRoots(DependencyWalkResult reachable) {
     List<TomlTableReader> groupTables = new ArrayList<>();
     for (TomlTableReader project : lock.memberEntries()) {
       activeItems.add(encodeItem("project", name(project)));
@@ -105,7 +105,7 @@ final class UvDependencyWalker {
     // With --package, a member's group shadows the workspace root's group of the same name.
     List<String> shadowedGroups =
         lock.isMemberSubset()
-            ? LockEntryRequirementFactory.collectNames(lock.memberEntries(), UvLock::groupNames)
+            ? TomlLockEntryParser.collectNames(lock.memberEntries(), UvLock::groupNames)
             : List.of();
     lock.rootGroups().keys().stream()
         .filter(group -> selection.hasGroup(group) && !shadowedGroups.contains(group))
@@ -126,7 +126,7 @@ final class UvDependencyWalker {
     }
   }
 
-  private void follow(List<TomlTableReader> dependencies, ReachableLockEntries reachable) {
+  private void follow(List<TomlTableReader> dependencies, DependencyWalkResult reachable) {
     for (TomlTableReader dependency : dependencies) {
       reachable.runRecordingError(dependency, () -> follow(dependency));
     }
@@ -142,8 +142,8 @@ final class UvDependencyWalker {
     }
   }
 
-  /// Evaluates the marker of a dependency such as `torch[gpu]`. The marker may test for `gpu`, so
-  /// that extra is enabled during the evaluation.
+  /// Evaluates a dependency's marker while the extras that the dependency requests are enabled. For
+  /// example, the marker of `torch[gpu]` may check whether torch's `gpu` extra is enabled.
   private boolean evaluateWithOwnExtras(TomlTableReader dependency, Marker marker) {
     List<String> addedExtras =
         dependency.stringOrStrings("extra").stream()
@@ -158,10 +158,10 @@ final class UvDependencyWalker {
   }
 
   private boolean evaluate(TomlTableReader entry, Marker marker) {
-    return matchAnySubset
+    return selectionMayConflict
         ? new MarkerSatisfiabilitySolver(entry, markers, Map.of("extra", activeItems), conflicts)
             .isSatisfiable(marker)
-        : LockEntryRequirementFactory.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
+        : TomlLockEntryParser.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
   }
 
   /// Finds the `[[package]]` entry of a dependency in `uv.lock`. Returns several entries if
@@ -172,7 +172,7 @@ final class UvDependencyWalker {
     List<TomlTableReader> candidates =
         packages.getOrDefault(name, List.of()).stream()
             .filter(entry ->
-                version.isEmpty() || LockEntryRequirementFactory.versionIfValid(entry).equals(version))
+                version.isEmpty() || TomlLockEntryParser.versionIfValid(entry).equals(version))
             .toList();
     if (candidates.size() > 1) {
       candidates =

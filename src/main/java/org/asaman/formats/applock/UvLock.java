@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -21,11 +21,9 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// A parsed `uv.lock`.
 ///
-/// @param members the workspace members; empty if the lock does not list them
-/// @param rootGroups the dependency groups of the workspace root, kept separately because the root
-///   may not be among `members`
-/// @param isMemberSubset true if `members` holds only those named with `--package`
-/// @param requirementCache avoids converting the same lock entry twice
+/// @param members the workspace members; empty if `uv.lock` does not list them
+/// @param rootGroups the dependency groups of the workspace root, which need not be a member itself
+/// @param isMemberSubset true if the user selected specific workspace members with `--package`
 record UvLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
@@ -36,7 +34,7 @@ record UvLock(
     implements ParsedLockFile {
   private static final Set<String> FOLDER_SOURCE_KEYS = Set.of("editable", "virtual", "directory");
 
-  record CacheKey(TomlTableReader entry, LockReadingPurpose purpose) {}
+  record CacheKey(TomlTableReader entry, LockFileReadMode purpose) {}
 
   static UvLock of(TomlTableReader root) {
     long version = root.optionalNumber("version").orElse(0);
@@ -56,7 +54,7 @@ record UvLock(
     TomlTableReader groups =
         memberEntries().stream()
             .filter(member ->
-                LockEntryRequirementFactory.isWorkspaceProjectPath(
+                TomlLockEntryParser.isWorkspaceProjectPath(
                     sourcePath(member), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
@@ -83,15 +81,15 @@ record UvLock(
 
   @Override
   public List<RequirementLine> allEntries() {
-    return LockEntryRequirementFactory.convertEntries(
-        entries, entry -> Optional.of(toRequirement(entry, LockReadingPurpose.INSTALL)));
+    return TomlLockEntryParser.convertEntries(
+        entries, entry -> Optional.of(toRequirement(entry, LockFileReadMode.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
     return Stream.concat(
             rootGroups.keys().stream(),
-            LockEntryRequirementFactory.collectNames(memberEntries(), UvLock::groupNames).stream())
+            TomlLockEntryParser.collectNames(memberEntries(), UvLock::groupNames).stream())
         .toList();
   }
 
@@ -105,7 +103,7 @@ record UvLock(
   }
 
   List<String> optionalExtras() {
-    return LockEntryRequirementFactory.collectNames(memberEntries(), UvLock::extraNames);
+    return TomlLockEntryParser.collectNames(memberEntries(), UvLock::extraNames);
   }
 
   /// Returns the folder of each workspace member, with symlinks resolved.
@@ -114,7 +112,7 @@ record UvLock(
     memberEntries()
         .forEach(member ->
             folders.put(
-                member.parseRequired("name", ProjectName::of), RealPath.of(memberFolder(member))));
+                member.parseRequired("name", ProjectName::of), PathCanonicalizer.of(memberFolder(member))));
     return folders;
   }
 
@@ -138,8 +136,9 @@ record UvLock(
             items.stream().filter(item -> item.keys().equals(List.of("package"))).count() > 1);
   }
 
-  /// Checks the selected extras and groups against uv's `conflicts` setting. Returns the first
-  /// conflict as options, such as `--extra cpu` and `--extra gpu`, or an empty list.
+  /// Finds selected extras or groups that uv's `conflicts` setting forbids together. Returns the
+  /// command-line options of the first conflict, such as `--extra cpu` and `--extra gpu`. Returns
+  /// an empty list if there is no conflict.
   List<String> findConflictingOptions(GroupAndExtraSelection selection) {
     Set<ProjectName> memberNames = memberFolders().keySet();
     return root.tableLists("conflicts").stream()
@@ -208,9 +207,9 @@ record UvLock(
         ? FOLDER_SOURCE_KEYS.stream()
             .anyMatch(key ->
                 source.isString(key)
-                    && LockEntryRequirementFactory.isWorkspaceProjectPath(
+                    && TomlLockEntryParser.isWorkspaceProjectPath(
                         source.string(key), /* editable= */ false))
-        : LockEntryRequirementFactory.nameIfValid(entry).filter(members::contains).isPresent();
+        : TomlLockEntryParser.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
   /// Returns true if the entry's only source is a local folder.
@@ -219,33 +218,33 @@ record UvLock(
     return !sourceKeys.isEmpty() && FOLDER_SOURCE_KEYS.containsAll(sourceKeys);
   }
 
-  private RequirementLine toRequirement(TomlTableReader entry, LockReadingPurpose purpose) {
+  private RequirementLine toRequirement(TomlTableReader entry, LockFileReadMode purpose) {
     return requirementCache.computeIfAbsent(
         new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
   }
 
-  private static RequirementLine parseRequirement(TomlTableReader entry, LockReadingPurpose purpose) {
+  private static RequirementLine parseRequirement(TomlTableReader entry, LockFileReadMode purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
-    // Treat every local folder like a workspace project: there is no published wheel or sdist to
-    // verify or build.
+    // A dependency in a local folder has no published wheel or sdist, so treat it like a workspace
+    // member.
     if (hasFolderSource(entry)) {
-      return LockEntryRequirementFactory.workspaceProject(entry, Optional.empty());
+      return TomlLockEntryParser.workspaceProject(entry, Optional.empty());
     }
     if (!source.has("registry")) {
       return new DirectUrlLockEntry(entry, name, Optional.empty()).toRequirement(purpose);
     }
     List<TomlTableReader> files = new ArrayList<>(entry.optionalTable("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
-    if (purpose == LockReadingPurpose.BUILD) {
-      // Files from a `--find-links` index have no hash in `uv.lock`. Ignore them instead of failing
-      // here, so that the user can still build the package with `--no-hash`.
+    if (purpose == LockFileReadMode.BUILD) {
+      // `uv.lock` has no hashes for `--find-links` files, so `requireHash` below would throw. Drop
+      // these entries, because the user may still build the package by passing `--no-hash`.
       boolean sdistLacksHash = entry.has("sdist") && !entry.table("sdist").has("hash");
       files.removeIf(file -> sdistLacksHash || !file.has("hash"));
     }
-    return LockEntryRequirementFactory.withIndex(
-        PackageIndexReference.of(source.optionalString("registry"), Optional.empty()),
-        LockEntryRequirementFactory.pinnedWithFiles(
+    return TomlLockEntryParser.withIndex(
+        LockedPackageIndex.of(source.optionalString("registry"), Optional.empty()),
+        TomlLockEntryParser.pinnedWithFiles(
             entry, name, files, file -> requireHash(file, name), Optional.empty(), purpose));
   }
 

@@ -39,7 +39,7 @@ final class UvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(UserShellContext shell, String arguments) {
+  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
     String venv = environmentExpression(shell);
     // Pass --no-config, because a `no-binary` setting would make uv refuse to install wheels.
     String pipCommand = "uv pip" + arguments + " --no-config --python " + venv;
@@ -49,7 +49,7 @@ final class UvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public String environmentExpression(UserShellContext shell) {
+  public String environmentExpression(CommandSuggestionInputs shell) {
     return ShellTokenizer.quote(venvPath(shell));
   }
 
@@ -81,7 +81,7 @@ final class UvLockFileAdapter implements LockFileAdapter {
     return new UvPyprojectSection(pyproject);
   }
 
-  private static Path venvPath(UserShellContext shell) {
+  private static Path venvPath(CommandSuggestionInputs shell) {
     return shell
         .project()
         .resolve(shell.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));

@@ -11,8 +11,10 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Checks if a uv lock is out of date with `pyproject.toml` or with a script's inline metadata.
-/// Records the differences in `lockCheck`.
+/// Checks whether a uv lock file still matches the dependencies declared in `pyproject.toml` or in
+/// a PEP 723 script.
+///
+/// @param lockCheck collects the mismatches
 record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   void run(Path lockFile) {
     if (PackageManager.UV.isProjectLock(lockFile)) {
@@ -55,9 +57,9 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
                     NormalizedUvRequirement.fromLocked(member, lockCheck.markers());
                 Set<NormalizedUvRequirement> declaredRequirements =
                     NormalizedUvRequirement.fromDeclared(project.root(), lockCheck.markers());
-                // Skip dependency groups if they may have their own `requires-python`. uv turns
-                // that setting into markers in `uv.lock`, so the groups would seem to differ from
-                // `pyproject.toml`.
+                // `[tool.uv.dependency-groups]` can set `requires-python` for a group. uv then adds
+                // markers to the group's requirements in `uv.lock`, so they no longer match
+                // `pyproject.toml`. Skip the groups to avoid a false alarm.
                 if (project.root().tableAt("tool.uv").has("dependency-groups")) {
                   lockedRequirements.removeIf(NormalizedUvRequirement::isInGroup);
                   declaredRequirements.removeIf(NormalizedUvRequirement::isInGroup);
@@ -81,10 +83,11 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
         .forEach(requirement -> lockCheck.addUnneeded(requirement.name()));
   }
 
-  /// Checks a workspace member's `pyproject.toml` against the package versions in `uv.lock`.
+  /// Checks that the packages in `uv.lock` match the requirements in a workspace member's
+  /// `pyproject.toml`.
   ///
-  /// Normally `uv.lock` holds a copy of the declared requirements to compare with. This method is
-  /// for files written by `uv lock --preview`, which lack that copy.
+  /// This is the fallback for a `uv.lock` without `[package.metadata]`, the table that normally
+  /// repeats those requirements. `uv lock --preview` omits that table.
   private void compareWithoutMetadata(TomlTableReader member, PyprojectDependencies project) {
     List<TomlTableReader> lockedDependencies = new ArrayList<>(member.tables("dependencies"));
     for (TomlTableReader table :

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
@@ -56,8 +56,8 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
                 lock.root().tableAt("options").optionalString("resolution-mode").orElse("highest")
                     ::equals)
             .orElse(true));
-    // `uv lock --preview` leaves unused constraints and overrides out of uv.lock, so they would
-    // wrongly appear changed. Skip these checks for such a file, which has no `metadata` tables.
+    // Check the following settings only if uv.lock has `metadata` tables. A file without them was
+    // written by `uv lock --preview`, which does not record all constraints and overrides.
     if (lock.memberEntries().stream().anyMatch(member -> member.has("metadata"))) {
       upToDateBySetting.put(
           "constraint-dependencies",
@@ -108,15 +108,16 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
   }
 
   private boolean isMemberLockedOrIgnored(Path folder) {
-    return lock.memberFolders().containsValue(RealPath.of(folder))
+    return lock.memberFolders().containsValue(PathCanonicalizer.of(folder))
         || PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder))
             .filter(member ->
                 member.root().has("project") && !member.root().tableAt("tool.uv").has("managed"))
             .isEmpty();
   }
 
-  /// Returns true if the lock agrees with the `conflicts` setting in `pyproject.toml`. The lock may
-  /// list additional conflicts that uv has inferred.
+  /// Returns true if `uv.lock` is up to date with the `tool.uv.conflicts` setting, which lists
+  /// mutually exclusive extras and groups. Additional conflicts in `uv.lock` are tolerated, because
+  /// uv infers some itself.
   private boolean matchesConflicts(List<List<TomlTableReader>> declaredConflicts) {
     List<Set<String>> lockedConflicts =
         lock.root().tableLists("conflicts").stream()
@@ -147,7 +148,7 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
   private boolean matchesSources(TomlTableReader uvSettings) {
     TomlTableReader sources = uvSettings.tableOrEmpty("sources");
     Map<ProjectName, List<TomlTableReader>> entries =
-        LockEntryRequirementFactory.groupByName(lock.entries());
+        TomlLockEntryParser.groupByName(lock.entries());
     return lock.memberEntries().size() > 1
         || sources.keys().stream()
             .filter(name -> sources.isTable(name) && isDirectDependency(ProjectName.of(name)))
@@ -175,8 +176,8 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
             .orElse(true);
   }
 
-  /// Returns false if the lock ties a dependency to a specific index, but `[tool.uv.sources]` no
-  /// longer does.
+  /// Returns true if each dependency that `uv.lock` pins to an index still has that index in
+  /// `[tool.uv.sources]`. Workspaces with several members are not checked.
   private boolean matchesIndexes(TomlTableReader uvSettings) {
     TomlTableReader sources = uvSettings.tableOrEmpty("sources");
     return lock.memberEntries().size() > 1
@@ -201,8 +202,10 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
                                 .orElse(true)));
   }
 
-  /// Returns the index URL for a `[tool.uv.sources]` entry such as `{ index = "pytorch" }`. Returns
-  /// empty for local paths and URLs with credentials, because uv rewrites those in the lock.
+  /// Returns the index URL for a `[tool.uv.sources]` entry such as `{ index = "pytorch" }`.
+  ///
+  /// The caller compares this URL with the one in `uv.lock`. uv writes local paths and URLs with
+  /// credentials differently there, so this method returns empty for them.
   private static Optional<String> findIndexUrl(TomlTableReader source, TomlTableReader uvSettings) {
     return uvSettings.tables("index").stream()
         .filter(index ->

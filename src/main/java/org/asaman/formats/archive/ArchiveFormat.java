@@ -57,7 +57,7 @@ enum ArchiveFormat {
 
   /// Returns the decompressed content of a gzip, bzip2 or xz file. Reading fails if any bytes
   /// follow the first compressed stream.
-  InputStream decompress(InputStream file, ArchiveReadContext context) {
+  InputStream decompress(InputStream file, ArchiveValidationRules context) {
     InputStream compressed = new SizeLimitedInputStream(file, Long.MAX_VALUE, context);
     try {
       return switch (this) {
@@ -75,11 +75,11 @@ enum ArchiveFormat {
   }
 
   /// Returns an allocator that limits the total memory requested by the xz decoder. A malicious
-  /// file can have many tiny blocks that each request a large buffer.
+  /// archive can have many tiny blocks that each request a large buffer.
   ///
-  /// The limit is the archive's maximum unpacked size. That is enough for a normal file, whose
-  /// buffers add up to about its unpacked size.
-  private static ArrayCache limitAllocations(ArchiveReadContext context) {
+  /// A normal archive requests about as much memory as it unpacks to, so the limit is based on
+  /// `maxUnpackedBytes`.
+  private static ArrayCache limitAllocations(ArchiveValidationRules context) {
     return new ArrayCache() {
       private long allocatedBytes = -1024L * MAX_XZ_MEMORY_KIB;
 

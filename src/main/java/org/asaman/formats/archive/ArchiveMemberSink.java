@@ -13,7 +13,7 @@ import java.io.InputStream;
 public interface ArchiveMemberSink {
   default void directory(String path) {}
 
-  /// Receives a regular file. The sink does not have to read or close `content`.
+  /// Receives a regular file. Implementations do not have to read or close `content`.
   void file(String path, boolean executable, InputStream content) throws IOException;
 
   /// Receives a symlink, which may be dangling.

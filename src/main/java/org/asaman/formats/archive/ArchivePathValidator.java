@@ -24,8 +24,9 @@ final class ArchivePathValidator {
     boolean isExplicit;
     final Map<String, Node> children = new HashMap<>();
 
-    /// This folder's children by lower-case name, for detecting case collisions. Folders `a` and
-    /// `A` share one map, so that `a/x` collides with `A/x`.
+    /// This folder's children by lower-case name, for finding paths that differ only in case.
+    /// Sibling folders such as `a` and `A` share this map, so that the clash between `a/x` and
+    /// `A/x` is found too.
     final Map<String, Node> childrenByFoldedName;
 
     Node(String name, MemberType type, Map<String, Node> childrenByFoldedName) {
@@ -35,7 +36,7 @@ final class ArchivePathValidator {
     }
   }
 
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
   private final Node root = new Node("", MemberType.FOLDER, new HashMap<>());
 
   /// The folder of the previous archive member. Consecutive members are usually in the same folder,
@@ -46,7 +47,7 @@ final class ArchivePathValidator {
   private int nodeCount;
   private long totalPathBytes;
 
-  ArchivePathValidator(ArchiveReadContext context) {
+  ArchivePathValidator(ArchiveValidationRules context) {
     this.context = context;
   }
 
@@ -167,10 +168,10 @@ final class ArchivePathValidator {
         : FileNameNormalizer.fold(name);
   }
 
-  /// Returns true if `name` is printable ASCII without a backslash. Nearly all names are, and can
-  /// skip the slower Unicode checks.
+  /// Returns true if `name` has only printable ASCII characters other than backslash and `?`. The
+  /// caller skips its slower Unicode checks for such names.
   ///
-  /// Also returns false for `?`, because `getBytes` replaces invalid Unicode with that character.
+  /// `?` is excluded because `getBytes` turns invalid Unicode into `?`.
   private static boolean isPlainAscii(String name) {
     for (byte c : name.getBytes(StandardCharsets.UTF_8)) {
       if (c < ' ' || c > '~' || c == '?' || c == '\\') {

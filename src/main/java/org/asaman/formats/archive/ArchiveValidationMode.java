@@ -5,10 +5,10 @@ enum ArchiveValidationMode {
   /// The archive holds source code, and must be extractable on any file system. No path or symlink
   /// may point outside the archive.
   SOURCE,
-  /// A source tree or wheel for Linux, where names may differ only in case, like `docs` and `DOCS`.
+  /// The archive holds source code or a wheel for Linux, so it may contain both `docs` and `DOCS`.
   ///
-  /// Neither of the two may be a symlink. Otherwise, extracting `docs/a` on a case-insensitive file
-  /// system could follow the symlink `DOCS` out of the tree.
+  /// Such a pair is rejected if one of them is a symlink. On a case-insensitive file system,
+  /// extracting `docs/a` could follow the symlink `DOCS` and write outside the target folder.
   CASE_SENSITIVE_SOURCE,
   /// A Linux root file system, such as a container image layer. Names are case-sensitive, and
   /// device files are skipped. Symlinks may be absolute, so callers must resolve them inside the

@@ -14,17 +14,18 @@ import org.asaman.formats.digest.Digest;
 /// To save time, a file is hashed only when its path repeats. An archive with duplicates must
 /// therefore be read a second time, to hash the first copies too.
 final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
   private final Map<String, Long> modesByPath = new HashMap<>();
   private final Map<String, Digest> duplicateDigests = new HashMap<>();
 
-  DuplicateArchiveMemberFilter(ArchiveReadContext context) {
+  DuplicateArchiveMemberFilter(ArchiveValidationRules context) {
     this.context = context;
   }
 
-  /// Returns true the first time that `path` is seen. A duplicate is hashed, so that it can be
-  /// compared with the first copy later. Throws if a duplicate has a different file mode, or if two
-  /// duplicates differ in content.
+  /// Returns true if this is the first archive member with this path.
+  ///
+  /// All members with the same path must have the same mode and content, and this method throws if
+  /// it sees a difference. The first member's content is checked later, in [#file].
   boolean isFirstOccurrence(String path, long mode, InputStream content) throws IOException {
     Long firstMode = modesByPath.putIfAbsent(path, mode);
     if (firstMode == null) {

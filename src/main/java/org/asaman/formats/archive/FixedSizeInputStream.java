@@ -13,8 +13,8 @@ abstract class FixedSizeInputStream extends BulkReadInputStream {
   /// is read.
   private static final int MAX_PREALLOCATED_BYTES = 1 << 20;
 
-  /// Returns the number of bytes left to read, based on the size in the archive member's header.
-  /// Reading fails if the data is shorter.
+  /// Returns the number of unread bytes, according to the archive member's header. If the archive
+  /// is truncated, a later read throws.
   abstract long remainingBytes();
 
   @Override

@@ -25,8 +25,8 @@ final class ParallelDeflater {
   /// small file would take as long as compressing the file.
   private static final int MIN_BATCH_BYTES = 1 << 18;
 
-  /// Added to each chunk's size when measuring a batch. Otherwise a batch of empty files would
-  /// never become full.
+  /// Each chunk counts this many extra bytes toward [#MIN_BATCH_BYTES]. Otherwise a batch could
+  /// collect an unlimited number of empty files.
   private static final int CHUNK_OVERHEAD_BYTES = 1 << 10;
 
   private static final int MAX_BATCHES_IN_FLIGHT = 2 * Runtime.getRuntime().availableProcessors();

@@ -21,8 +21,8 @@ public final class RootfsArchiveReader {
   /// Passes each member of a plain or compressed tar archive to `sink`. Throws as soon as the
   /// archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    ArchiveReadContext context =
-        new ArchiveReadContext(archive.toString(), ArchiveValidationMode.ROOTFS, limits);
+    ArchiveValidationRules context =
+        new ArchiveValidationRules(archive.toString(), ArchiveValidationMode.ROOTFS, limits);
     try (FileChannel channel = FileChannel.open(archive);
         InputStream file = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16)) {
       ByteBuffer firstBlock = TarHeader.readFirstBlock(channel);
@@ -48,8 +48,8 @@ public final class RootfsArchiveReader {
   public static void readTarStream(
       InputStream archive, String displayName, ArchiveLimits limits, ArchiveMemberSink sink)
       throws IOException {
-    ArchiveReadContext context =
-        new ArchiveReadContext(displayName, ArchiveValidationMode.ROOTFS, limits);
+    ArchiveValidationRules context =
+        new ArchiveValidationRules(displayName, ArchiveValidationMode.ROOTFS, limits);
     TarReader.read(archive, limits.maxUnpackedBytes(), context, sink);
   }
 

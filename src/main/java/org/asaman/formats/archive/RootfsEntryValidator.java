@@ -6,13 +6,13 @@ import java.io.InputStream;
 /// Validates the entries of a root file system that is stored as a directory, and passes them to an
 /// [ArchiveMemberSink]. Applies the same path, symlink and size checks as for a tar archive.
 public final class RootfsEntryValidator {
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
   private final ArchivePathValidator pathValidator;
   private final ArchiveMemberSink sink;
   private long remainingBytes;
 
   public RootfsEntryValidator(String displayName, ArchiveLimits limits, ArchiveMemberSink sink) {
-    this.context = new ArchiveReadContext(displayName, ArchiveValidationMode.ROOTFS, limits);
+    this.context = new ArchiveValidationRules(displayName, ArchiveValidationMode.ROOTFS, limits);
     this.pathValidator = new ArchivePathValidator(context);
     this.sink = sink;
     this.remainingBytes = limits.maxUnpackedBytes();
@@ -23,8 +23,8 @@ public final class RootfsEntryValidator {
     sink.directory(path);
   }
 
-  /// Validates a regular file, and passes it to the sink. The holes of a sparse file count toward
-  /// the size limit.
+  /// Checks a regular file's path and size, and passes the file to `sink`. A sparse file counts
+  /// toward the size limit with its full, expanded size.
   public void file(String path, boolean executable, long size, InputStream content)
       throws IOException {
     pathValidator.add(path, ArchivePathValidator.MemberType.FILE);

@@ -8,10 +8,10 @@ import java.util.concurrent.CancellationException;
 /// damaged archive.
 final class SizeLimitedInputStream extends BulkReadInputStream {
   private final InputStream in;
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
   private long remainingBytes;
 
-  SizeLimitedInputStream(InputStream in, long maxBytes, ArchiveReadContext context) {
+  SizeLimitedInputStream(InputStream in, long maxBytes, ArchiveValidationRules context) {
     this.in = in;
     this.remainingBytes = maxBytes;
     this.context = context;
@@ -35,7 +35,7 @@ final class SizeLimitedInputStream extends BulkReadInputStream {
     in.close();
   }
 
-  static RuntimeException translateReadError(ArchiveReadContext context, IOException e) {
+  static RuntimeException translateReadError(ArchiveValidationRules context, IOException e) {
     if (Thread.currentThread().isInterrupted()) {
       return new CancellationException("interrupted while reading an archive");
     }

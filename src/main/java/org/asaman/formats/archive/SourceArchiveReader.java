@@ -21,11 +21,11 @@ public final class SourceArchiveReader {
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     read(
         archive,
-        new ArchiveReadContext(archive.toString(), ArchiveValidationMode.SOURCE, limits),
+        new ArchiveValidationRules(archive.toString(), ArchiveValidationMode.SOURCE, limits),
         sink);
   }
 
-  private static void read(Path archive, ArchiveReadContext context, ArchiveMemberSink sink) {
+  private static void read(Path archive, ArchiveValidationRules context, ArchiveMemberSink sink) {
     DuplicateArchiveMemberFilter duplicateFilter = new DuplicateArchiveMemberFilter(context);
     readOnce(archive, context, sink, duplicateFilter);
     if (!duplicateFilter.hasNoDuplicates()) {
@@ -35,7 +35,7 @@ public final class SourceArchiveReader {
 
   private static void readOnce(
       Path archive,
-      ArchiveReadContext context,
+      ArchiveValidationRules context,
       ArchiveMemberSink sink,
       DuplicateArchiveMemberFilter duplicateFilter) {
     ZipArchive.requireFile(archive);
@@ -67,15 +67,15 @@ public final class SourceArchiveReader {
       String fileName, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     read(
         archive,
-        new ArchiveReadContext(fileName, ArchiveValidationMode.CASE_SENSITIVE_SOURCE, limits),
+        new ArchiveValidationRules(fileName, ArchiveValidationMode.CASE_SENSITIVE_SOURCE, limits),
         sink);
   }
 
   /// Passes each member of an uncompressed tar archive to `sink`.
   public static void readTar(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     ZipArchive.requireFile(archive);
-    ArchiveReadContext context =
-        new ArchiveReadContext(archive.toString(), ArchiveValidationMode.SOURCE, limits);
+    ArchiveValidationRules context =
+        new ArchiveValidationRules(archive.toString(), ArchiveValidationMode.SOURCE, limits);
     try (InputStream tar = Files.newInputStream(archive)) {
       TarReader.read(tar, limits.maxUnpackedBytes(), context, sink);
     } catch (IOException e) {
@@ -86,7 +86,7 @@ public final class SourceArchiveReader {
   /// Detects the format from the magic number. Throws if it does not match the file name, or if the
   /// file can be read as both tar and ZIP.
   private static ArchiveFormat detectFormat(
-      String fileName, FileChannel channel, ArchiveReadContext context) throws IOException {
+      String fileName, FileChannel channel, ArchiveValidationRules context) throws IOException {
     ArchiveFormat expectedFormat =
         ArchiveFormat.fromFileName(fileName)
             .orElseThrow(() ->
@@ -112,7 +112,7 @@ public final class SourceArchiveReader {
 
   private static void readZip(
       Path file,
-      ArchiveReadContext context,
+      ArchiveValidationRules context,
       ArchiveMemberSink sink,
       DuplicateArchiveMemberFilter duplicateFilter)
       throws IOException {
@@ -134,7 +134,7 @@ public final class SourceArchiveReader {
   }
 
   private static String readLinkTarget(
-      ZipMember member, InputStream content, ArchiveReadContext context) throws IOException {
+      ZipMember member, InputStream content, ArchiveValidationRules context) throws IOException {
     if (member.size() > ArchiveLimits.MAX_PATH_BYTES) {
       throw context.badArchive(member.name(), "is a link with a target that is too long");
     }

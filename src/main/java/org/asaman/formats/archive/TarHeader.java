@@ -30,7 +30,7 @@ record TarHeader(
   private static final byte[] ZEROS = new byte[BLOCK_SIZE];
   private static final byte[] V7_MAGIC = new byte[8];
 
-  static TarHeader parse(byte[] block, ArchiveReadContext context) {
+  static TarHeader parse(byte[] block, ArchiveValidationRules context) {
     if (!hasValidChecksum(block)) {
       throw context.badArchive("has a tar header with a wrong checksum, or bytes between members");
     }
@@ -64,8 +64,8 @@ record TarHeader(
         metadata);
   }
 
-  /// Returns true if `firstBlock` has a valid tar header checksum, so that some tools would treat
-  /// the file as a tar archive.
+  /// Returns true if a file's first block has a valid tar header checksum. Some tools treat any
+  /// such file as a tar archive.
   static boolean looksLikeTar(ByteBuffer firstBlock) {
     if (firstBlock.remaining() < BLOCK_SIZE) {
       return false;
@@ -89,9 +89,10 @@ record TarHeader(
     return (metadata.mode() & 0111) != 0;
   }
 
-  /// Returns the modification time in seconds since 1970, as text. Returns "before 1970" for any
-  /// negative value, even a malformed one, because other tar tools accept those too.
-  private static String parseMtime(byte[] block, String path, ArchiveReadContext context) {
+  /// Returns the modification time in seconds since 1970, as text. A negative time gives the text
+  /// "before 1970". Negative times are not validated, because other tar tools accept malformed
+  /// ones.
+  private static String parseMtime(byte[] block, String path, ArchiveValidationRules context) {
     return block[136] == (byte) 0xff
         ? "before 1970"
         : String.valueOf(parseNumber(block, 136, 12, path, "time", context));
@@ -129,7 +130,7 @@ record TarHeader(
   /// Decodes a NUL-padded UTF-8 field. Throws if it is invalid UTF-8 or has data after the first
   /// NUL.
   private static String parseString(
-      byte[] block, int offset, int length, String fieldName, ArchiveReadContext context) {
+      byte[] block, int offset, int length, String fieldName, ArchiveValidationRules context) {
     if (isZero(block, offset, length)) {
       return "";
     }
@@ -166,7 +167,7 @@ record TarHeader(
       int length,
       String memberName,
       String fieldName,
-      ArchiveReadContext context) {
+      ArchiveValidationRules context) {
     return parseNumber(block, offset, length)
         .orElseThrow(
             () -> context.badArchive(memberName, "has a malformed or negative " + fieldName));

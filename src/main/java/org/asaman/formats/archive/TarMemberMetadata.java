@@ -2,11 +2,12 @@ package org.asaman.formats.archive;
 
 /// The mode, owner, timestamp and header format of a tar member.
 ///
-/// The IDs and the timestamp are strings, because PAX extended headers can hold arbitrary text.
+/// `uid`, `gid` and `mtime` are strings, because a PAX extended header can set them to arbitrary
+/// text.
 ///
 /// @param mtime seconds since 1970, possibly with a fraction
-/// @param headerFormat a description for display, such as `gnu` or `v7`. `ustar, pax mtime` means a
-///   ustar header plus a PAX header that sets `mtime`
+/// @param headerFormat the tar format for display, such as `gnu` or `ustar`, followed by the names
+///   of any PAX fields
 public record TarMemberMetadata(
     long mode,
     String uid,

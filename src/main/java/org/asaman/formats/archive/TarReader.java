@@ -18,7 +18,7 @@ final class TarReader {
   private static final int MAX_PAX_HEADER_BYTES = 1 << 20;
 
   private final InputStream in;
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
   private final ArchiveMemberSink sink;
   private final ArchivePathValidator pathValidator;
   private final Optional<DuplicateArchiveMemberFilter> duplicateFilter;
@@ -32,7 +32,7 @@ final class TarReader {
 
   private TarReader(
       InputStream in,
-      ArchiveReadContext context,
+      ArchiveValidationRules context,
       ArchiveMemberSink sink,
       Optional<DuplicateArchiveMemberFilter> duplicateFilter) {
     this.duplicateFilter = duplicateFilter;
@@ -45,19 +45,19 @@ final class TarReader {
   /// Passes each member of an uncompressed tar stream to `sink`. Throws if the stream is longer
   /// than `maxBytes`.
   static void read(
-      InputStream tar, long maxBytes, ArchiveReadContext context, ArchiveMemberSink sink)
+      InputStream tar, long maxBytes, ArchiveValidationRules context, ArchiveMemberSink sink)
       throws IOException {
     read(tar, maxBytes, context, sink, Optional.empty());
   }
 
   /// Passes each member of an uncompressed tar stream to `sink`.
   ///
-  /// @param duplicateFilter skips identical copies of a file. Without a filter, any duplicate file
-  ///   is an error
+  /// @param duplicateFilter if present, a path may appear twice with identical content. If absent,
+  ///   a repeated file path is an error
   static void read(
       InputStream tar,
       long maxBytes,
-      ArchiveReadContext context,
+      ArchiveValidationRules context,
       ArchiveMemberSink sink,
       Optional<DuplicateArchiveMemberFilter> duplicateFilter)
       throws IOException {
@@ -67,7 +67,7 @@ final class TarReader {
   }
 
   private void readMembers() throws IOException {
-    TarExtendedHeaders extendedHeaders = new TarExtendedHeaders(context);
+    TarExtendedHeaderParser extendedHeaders = new TarExtendedHeaderParser(context);
     byte[] block = readFully(TarHeader.BLOCK_SIZE);
     while (!TarHeader.isZero(block, 0, block.length)) {
       TarHeader header = TarHeader.parse(block, context);
@@ -79,7 +79,7 @@ final class TarReader {
         case 'g' -> checkGlobalHeader(extendedHeaders.parsePaxRecords(readPaxHeader(header)));
         default -> {
           readMember(extendedHeaders.applyTo(header));
-          extendedHeaders = new TarExtendedHeaders(context);
+          extendedHeaders = new TarExtendedHeaderParser(context);
         }
       }
       block = readFully(TarHeader.BLOCK_SIZE);

@@ -23,11 +23,11 @@ import org.asaman.formats.problem.AsamanException;
 public final class ZipArchive implements AutoCloseable {
   private final Path file;
   private final FileChannel channel;
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
   private final List<ZipMember> members;
 
   private ZipArchive(
-      Path file, FileChannel channel, ArchiveReadContext context, boolean allowDuplicates)
+      Path file, FileChannel channel, ArchiveValidationRules context, boolean allowDuplicates)
       throws IOException {
     this.file = file;
     this.channel = channel;
@@ -50,7 +50,7 @@ public final class ZipArchive implements AutoCloseable {
   public static ZipArchive open(String fileName, Path file, ArchiveLimits limits) {
     return open(
         file,
-        new ArchiveReadContext(
+        new ArchiveValidationRules(
             fileName,
             isForLinux(fileName)
                 ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE
@@ -73,11 +73,11 @@ public final class ZipArchive implements AutoCloseable {
 
   /// Opens an archive that may contain duplicate files. The caller must check that the copies are
   /// identical.
-  static ZipArchive openAllowingDuplicates(Path file, ArchiveReadContext context) {
+  static ZipArchive openAllowingDuplicates(Path file, ArchiveValidationRules context) {
     return open(file, context, /* allowDuplicates= */ true);
   }
 
-  private static ZipArchive open(Path file, ArchiveReadContext context, boolean allowDuplicates) {
+  private static ZipArchive open(Path file, ArchiveValidationRules context, boolean allowDuplicates) {
     requireFile(file);
     try {
       FileChannel channel = FileChannel.open(file);
@@ -93,7 +93,7 @@ public final class ZipArchive implements AutoCloseable {
   }
 
   /// Lists the files in a ZIP archive without validating it, or returns empty if it is unreadable.
-  /// Reads only the central directory, so this also works on a partial download.
+  /// Works even if only the end of the archive, which holds the file list, was downloaded.
   public static Optional<List<String>> listFileNames(Path file) {
     try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(file.toFile())) {
       return Optional.of(

@@ -11,7 +11,7 @@ import java.nio.channels.FileChannel;
 /// or other bytes may follow the record.
 record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
 
-  static ZipEndRecord read(FileChannel channel, ArchiveReadContext context) throws IOException {
+  static ZipEndRecord read(FileChannel channel, ArchiveValidationRules context) throws IOException {
     long endOffset = channel.size() - ZipConstants.END_RECORD_SIZE;
     context.rejectIf(endOffset < 0, "", "is not a zip archive");
     ByteBuffer fields =
@@ -62,7 +62,7 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
   }
 
   private static ZipEndRecord readZip64(
-      FileChannel channel, long endOffset, ArchiveReadContext context) throws IOException {
+      FileChannel channel, long endOffset, ArchiveValidationRules context) throws IOException {
     long locatorOffset = endOffset - ZipConstants.ZIP64_LOCATOR_SIZE;
     long recordOffset = locatorOffset - ZipConstants.ZIP64_END_SIZE;
     context.rejectIf(
@@ -86,7 +86,7 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
     return new ZipEndRecord(in.getLong(32), in.getLong(48), in.getLong(40));
   }
 
-  private void requireConsistentWith(ZipEndRecord zip64Record, ArchiveReadContext context) {
+  private void requireConsistentWith(ZipEndRecord zip64Record, ArchiveValidationRules context) {
     boolean valuesMatch =
         (entryCount == MAX_U16 || entryCount == zip64Record.entryCount)
             && (directorySize == MAX_U32 || directorySize == zip64Record.directorySize)
@@ -99,7 +99,7 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
         !valuesMatch || !needsZip64, "", "has a ZIP64 end record that does not fit its end record");
   }
 
-  private void requireDirectoryEndsAt(long expectedEnd, ArchiveReadContext context) {
+  private void requireDirectoryEndsAt(long expectedEnd, ArchiveValidationRules context) {
     boolean isValid =
         entryCount >= 0
             && directoryOffset >= 0

@@ -7,7 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 
 /// Reads a ZIP member's central directory header and local header, and checks that they agree.
-record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
+record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
 
   private static final int TYPE_DIRECTORY = 0040000;
   private static final int SUPPORTED_FLAGS =
@@ -156,9 +156,11 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     return member.withLocalHeader(dataOffset, extraFields.capacity() > 0);
   }
 
-  /// Returns true if the local header has the same CRC and sizes as the central directory. A
-  /// streamed member stores these values after its content, in a data descriptor. Its local header
-  /// may have three zeros instead.
+  /// Returns true if a ZIP member's local header has the same CRC and sizes as the central
+  /// directory.
+  ///
+  /// All-zero values are accepted too if the member has a data descriptor, which stores the real
+  /// values after the content.
   private static boolean matchesCrcAndSizes(long crc, ZipMemberSizes sizes, ZipMember member) {
     boolean valuesMatch =
         crc == member.crc()
@@ -168,9 +170,10 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     return valuesMatch || (member.hasDataDescriptor() && valuesOmitted);
   }
 
-  /// Checks the data descriptor (the CRC and sizes after a member's content) against the central
-  /// directory. The descriptor must fill the range from `offset` to `limit`. Spare bytes could make
-  /// another ZIP tool read a different descriptor.
+  /// Checks that a member's data descriptor has the same CRC and sizes as the central directory.
+  ///
+  /// The descriptor must start at `offset` and end exactly at `limit`. Extra bytes could hide a
+  /// second descriptor, which another ZIP tool might use.
   private void checkDescriptor(long offset, long limit, ZipMember member, boolean isZip64)
       throws IOException {
     int sizeWithoutSignature = isZip64 ? 20 : 12;

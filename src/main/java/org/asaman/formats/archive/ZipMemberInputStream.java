@@ -13,14 +13,14 @@ import java.util.zip.ZipException;
 /// before the last byte is returned.
 final class ZipMemberInputStream extends FixedSizeInputStream {
   private final ZipMember member;
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
   private final Inflater inflater = new Inflater(true);
   private final InputStream compressed;
   private final CheckedInputStream decompressed;
   private long remainingBytes;
   private boolean finished;
 
-  ZipMemberInputStream(ZipMember member, InputStream rawContent, ArchiveReadContext context) {
+  ZipMemberInputStream(ZipMember member, InputStream rawContent, ArchiveValidationRules context) {
     this.member = member;
     this.context = context;
     this.remainingBytes = member.size();

@@ -13,7 +13,8 @@ import java.util.Set;
 /// @param isZip64 true if any value came from a ZIP64 extra field
 record ZipMemberSizes(long size, long compressedSize, long offset, boolean isZip64) {
 
-  /// Creates an instance from the header's 32-bit values, before the extra fields are applied.
+  /// Creates an instance from the 32-bit fields of a ZIP header. Call [#applyExtraFields]
+  /// afterwards to read any ZIP64 values.
   ZipMemberSizes(long size, long compressedSize, long offset) {
     this(size, compressedSize, offset, /* isZip64= */ false);
   }
@@ -23,7 +24,7 @@ record ZipMemberSizes(long size, long compressedSize, long offset, boolean isZip
   ///
   /// Rejects truncated or duplicate fields, and missing or surplus ZIP64 values. Also rejects a
   /// Unicode path field, because it would give the member a second name.
-  ZipMemberSizes applyExtraFields(ByteBuffer in, String memberName, ArchiveReadContext context) {
+  ZipMemberSizes applyExtraFields(ByteBuffer in, String memberName, ArchiveValidationRules context) {
     Set<Integer> seenIds = new HashSet<>();
     ZipMemberSizes result = this;
     while (in.hasRemaining()) {
@@ -53,7 +54,7 @@ record ZipMemberSizes(long size, long compressedSize, long offset, boolean isZip
   }
 
   private ZipMemberSizes applyZip64Field(
-      ByteBuffer fieldData, String memberName, ArchiveReadContext context) {
+      ByteBuffer fieldData, String memberName, ArchiveValidationRules context) {
     if (isRedundantZip64Field(fieldData)) {
       return this;
     }

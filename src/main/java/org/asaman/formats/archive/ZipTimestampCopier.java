@@ -24,8 +24,8 @@ public final class ZipTimestampCopier {
     try (ZipArchive referenceZip = ZipArchive.open(reference, ArchiveLimits.DEFAULT)) {
       referenceZip.members().forEach(member -> timesByName.put(member.name(), member.dosTime()));
     }
-    // Create `target` and stream the bytes into it. Files.copy(Path, Path) would also copy
-    // read-only permissions, and the timestamps could then not be written.
+    // Copy through a stream, so that `target` stays writable. Files.copy(Path, Path) would make it
+    // read-only if `archive` is read-only.
     try (ZipArchive zip = ZipArchive.open(archive, ArchiveLimits.DEFAULT);
         FileChannel channel =
             FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

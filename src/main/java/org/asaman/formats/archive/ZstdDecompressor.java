@@ -10,7 +10,7 @@ import java.io.InputStream;
 final class ZstdDecompressor extends BulkReadInputStream {
   private final InputStream decoder;
 
-  ZstdDecompressor(InputStream file, ArchiveReadContext context) {
+  ZstdDecompressor(InputStream file, ArchiveValidationRules context) {
     this.decoder =
         new ZstdInputStream(
             new ZstdSkippableFrameFilter(

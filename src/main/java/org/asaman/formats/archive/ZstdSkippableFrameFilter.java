@@ -18,7 +18,7 @@ final class ZstdSkippableFrameFilter extends BulkReadInputStream {
   private static final long MAX_WINDOW_BYTES = 8 << 20;
 
   private final InputStream in;
-  private final ArchiveReadContext context;
+  private final ArchiveValidationRules context;
 
   /// The bytes that `read` returns next. Holds either a zstd frame header or one block. The
   /// capacity allows for a 3-byte block header and a 4-byte checksum.
@@ -27,7 +27,7 @@ final class ZstdSkippableFrameFilter extends BulkReadInputStream {
   private boolean inFrame;
   private int checksumSize;
 
-  ZstdSkippableFrameFilter(InputStream in, ArchiveReadContext context) {
+  ZstdSkippableFrameFilter(InputStream in, ArchiveValidationRules context) {
     this.in = in;
     this.context = context;
   }

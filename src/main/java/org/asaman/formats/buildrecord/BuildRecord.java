@@ -13,7 +13,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.wheel.WheelRepackChange;
+import org.asaman.formats.wheel.WheelNormalizationNote;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -22,13 +22,15 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Describes what a wheel was built from. It is stored next to the wheel, in `<wheel>.build.json`.
-/// It contains no build time, host name or user, so repeating a build gives the same record.
+/// Describes what a wheel was built from. The record is stored next to the wheel, in
+/// `<wheel>.build.json`. It deliberately omits the build time, host name and user, to keep the file
+/// reproducible.
 ///
 /// Do not rename the fields here or in the nested records: they are the JSON keys.
 ///
 /// @param inputs everything that determines the wheel's bytes
-/// @param run details that may differ between two builds of the same wheel
+/// @param run informational details, such as which sandbox was used. They may differ between
+///   machines
 public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run) {
   /// Appended to a wheel's file name to name its build record.
   public static final String SUFFIX = ".build.json";
@@ -64,13 +66,13 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   /// Everything that determines the bytes of a wheel.
   ///
   /// @param crates the Rust crates provided to Cargo, each as `NAME VERSION sha256:HASH`
-  /// @param cargoLocks maps the path of each generated `Cargo.lock` to its text. One is generated
-  ///   if the sdist has none
-  /// @param toolchain the build machine's compiler, libraries and packages; empty for a pure wheel
-  ///   or a build inside an image
+  /// @param cargoLocks the text of each `Cargo.lock` that asaman had to generate, keyed by path
+  /// @param toolchain the host's compiler, libraries and system packages; empty if the wheel is
+  ///   pure Python or was built in a container image
   /// @param network true if the build had network access, so it may have used unverified downloads
   /// @param environment all environment variables except `PATH`
-  /// @param wraps the archives of Meson subprojects, each as `FILE SIZE sha256:HASH`
+  /// @param wraps the archives downloaded for Meson's `.wrap` files, each as `FILE SIZE
+  ///   sha256:HASH`
   public record Inputs(
       String name,
       String version,
@@ -88,10 +90,11 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       SortedMap<String, String> environment,
       Optional<Repair> repair,
       Optional<List<String>> wraps) {
-    /// Returns a short hash of the build inputs that are the same on every machine.
+    /// Returns a short hash of the machine-independent build inputs, such as the sdist and the tool
+    /// versions.
     ///
-    /// Never change how the hash is computed. `asaman sync` saves it in users' projects, and those
-    /// saved hashes would stop matching.
+    /// Never change this computation. The hashes that `asaman sync` has saved in users' projects
+    /// must stay valid.
     public String lockedInputsDigest() {
       List<?> parts =
           List.of(
@@ -116,8 +119,9 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     }
   }
 
-  /// The pinned toolchain from conda-forge.
+  /// The compilers from conda-forge that built the wheel.
   ///
+  /// @param spec the requested tool versions, in the syntax of the `--toolchain` option
   /// @param packages the conda packages, each as `PLATFORM/FILE SIZE sha256:HASH`
   public record Compilers(String spec, List<String> packages) {}
 
@@ -125,9 +129,9 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   /// The sdist's `[build-system]` table, and the user's overrides.
   ///
-  /// @param dynamicRequires the requirements from the backend's `get_requires_for_build_wheel`,
-  ///   verbatim
-  /// @param settings the user's asaman settings for this package, one string each
+  /// @param dynamicRequires the requirements that the backend's `get_requires_for_build_wheel`
+  ///   returned
+  /// @param settings the user's asaman settings for this package, formatted as text
   public record BuildSystem(
       String buildBackend,
       List<String> backendPath,
@@ -160,9 +164,9 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   public record Repair(
       Optional<String> asked, boolean strip, List<Requirement> tools, List<Graft> grafted) {}
 
-  /// A system library that was bundled into the wheel.
+  /// A system library that was copied into the wheel. auditwheel calls this "grafting".
   ///
-  /// @param owner the package that provides the library, if known
+  /// @param owner the OS or conda package that the library came from, if known
   public record Graft(
       String file, List<String> sonames, String path, String sha256, Optional<Owner> owner) {}
 
@@ -173,12 +177,12 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   ///
   /// @param interpreter a fingerprint of the Python interpreter
   /// @param path the build's `PATH` variable
-  /// @param asOf the `--exclude-newer` date for resolving build requirements
-  /// @param asOfReason why that date was chosen
+  /// @param asOf the date as of which build requirements were resolved (`--exclude-newer`)
   /// @param undated the build requirements that have no upload time on the index
   /// @param rawSha256 the hash of the wheel before asaman repacked it
   /// @param remarks warnings about the wheel
-  /// @param built the wheel's original file name; present only if auditwheel processed the wheel
+  /// @param built the file name of the wheel as first built, before auditwheel processed it; empty
+  ///   if auditwheel did not run
   /// @param stripped the binaries whose symbols were stripped
   public record Run(
       String program,
@@ -193,7 +197,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       Optional<String> asOfReason,
       List<String> undated,
       String rawSha256,
-      List<WheelRepackChange> changes,
+      List<WheelNormalizationNote> changes,
       List<String> remarks,
       Optional<String> built,
       List<String> stripped) {}

@@ -14,12 +14,11 @@ public record AcceptedFinding(
     QUICK,
     REBUILD,
     REPOSITORY,
-    /// The check of a package update, which compares the new release with the previous one (`asaman
-    /// verify --since`).
+    /// Compares a package's new release with its previous release (`asaman verify --since`).
     UPDATE;
 
-    /// Returns true if the two checks share their accepted findings. For example, a finding that
-    /// the user accepted for `QUICK` is also accepted for `REBUILD`, because both checks examine
+    /// Returns true if a problem that the user accepted for this check is also accepted for the
+    /// other check. The `QUICK` and `REBUILD` checks are interchangeable here, because both examine
     /// the wheel.
     public boolean appliesTo(Check other) {
       return this == other || (compareTo(REBUILD) <= 0 && other.compareTo(REBUILD) <= 0);
@@ -35,16 +34,16 @@ public record AcceptedFinding(
   /// missing sdist.
   public sealed interface Subject {}
 
-  /// A file that failed verification, but that the user has accepted. The acceptance ends if either
-  /// hash changes.
+  /// A file that failed verification, but that the user has accepted. The acceptance applies only
+  /// to the exact contents with the two hashes below.
   ///
   /// Do not rename this record or its fields: the names are written to disk.
   ///
-  /// @param sha256 the file's hash in the published wheel or sdist; empty if it is missing there
-  /// @param source the file's hash in the source code; empty if it is missing there
+  /// @param sha256 the SHA-256 of the published file; empty if the wheel or sdist lacks the file
+  /// @param source the SHA-256 of the corresponding source file; empty if there is no such file
   public record File(String path, String sha256, String source) implements Subject {}
 
-  /// All files that match a path pattern, accepted regardless of their content.
+  /// A glob pattern for files whose differences the user has accepted, whatever the files contain.
   public record Paths(PathGlob pattern) implements Subject {}
 
   /// A cause of failed verification that the user has accepted.
@@ -61,7 +60,8 @@ public record AcceptedFinding(
     }
   }
 
-  /// Returns a short description of the accepted file, pattern or cause, for display in a list.
+  /// Returns a short label for what the user accepted: a file path, a path pattern, or a kind of
+  /// failure such as `no-sdist`.
   public String describeSubject() {
     return switch (subject) {
       case File file -> file.path();

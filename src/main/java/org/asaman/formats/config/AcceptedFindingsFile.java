@@ -22,7 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads and edits `asaman-accepted.toml`, which lists the verification findings that the user has
@@ -52,10 +52,9 @@ public final class AcceptedFindingsFile {
   private static final Pattern CONFLICT_MARKER_PATTERN =
       Pattern.compile("(<{7}|>{7}|\\|{7})( .*)?|={7}");
 
-  /// An accepted finding together with the text of its TOML table.
+  /// One entry of `asaman-accepted.toml`, both parsed and as lines of text.
   ///
-  /// @param detachedComments the comments above the table that are separated from it by a blank
-  ///   line
+  /// @param detachedComments comments that precede the entry, with a blank line in between
   private record FindingBlock(
       AcceptedFinding finding, List<String> detachedComments, List<String> lines) {}
 
@@ -217,11 +216,11 @@ public final class AcceptedFindingsFile {
         table.parseRequired("reason", VerificationConfigReader::validateReason));
   }
 
-  /// Validates and returns a SHA-256 or a git object ID. Object IDs are allowed because asaman does
-  /// not compute the SHA-256 of git files over 4 MiB.
+  /// Validates and returns a file hash. This is a SHA-256 or a git object ID, which asaman uses for
+  /// repository files over 4 MiB.
   ///
-  /// @param absentKeyword the word that the user writes instead of a hash if the file does not
-  ///   exist. It is parsed as an empty string
+  /// @param absentKeyword a placeholder that means "no such file". If the text equals it, an empty
+  ///   string is returned
   private static String parseHash(String text, String absentKeyword) {
     if (!text.equals(absentKeyword) && !text.matches("[0-9a-f]{64}|[0-9a-f]{40}")) {
       throw new IllegalArgumentException(
@@ -234,8 +233,8 @@ public final class AcceptedFindingsFile {
     return blocks.stream().map(FindingBlock::finding).toList();
   }
 
-  /// Returns the new content of `asaman-accepted.toml` after adding and removing these findings.
-  /// Findings are sorted by package, then by path or cause.
+  /// Returns the text of `asaman-accepted.toml` with the given entries added and removed. The
+  /// entries are sorted by package name.
   public String renderWithChanges(
       Collection<AcceptedFinding> additions, Set<AcceptedFinding> removals) {
     List<FindingBlock> sortedBlocks = new ArrayList<>(blocks);
@@ -285,9 +284,9 @@ public final class AcceptedFindingsFile {
   }
 
   private static List<String> renderTable(AcceptedFinding finding) {
-    // Write `reason` and `check` first, because many tables have the same values for them. Git
-    // moves identical last lines out of a merge conflict, which would leave one of the two tables
-    // incomplete.
+    // Keep `reason` and `check` away from the end of the TOML table, because their values often
+    // repeat. If two branches add tables that end in the same lines, git's merge keeps those lines
+    // only once. One table would then be incomplete.
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("reason", finding.reason());
     fields.put("check", finding.check().toString());
@@ -306,11 +305,11 @@ public final class AcceptedFindingsFile {
     }
     fields.put("seen-in", finding.seenIn());
     return Stream.concat(
-            Stream.of("[[accepted." + TomlLiterals.key(finding.name().value()) + "]]"),
+            Stream.of("[[accepted." + TomlValueFormatter.key(finding.name().value()) + "]]"),
             fields.entrySet().stream()
                 .filter(field -> !field.getValue().isEmpty())
                 .map(field ->
-                    field.getKey() + " = " + TomlLiterals.printableString(field.getValue())))
+                    field.getKey() + " = " + TomlValueFormatter.printableString(field.getValue())))
         .toList();
   }
 }

@@ -17,15 +17,16 @@ public final class BuiltInPackageSettings {
           + PackageSettings.keys(
               setting -> setting.stage() == PackageSettingDefinition.Stage.WHEEL);
 
-  /// One built-in `[packages.NAME]` table.
+  /// The default build settings that asaman ships for one package.
   ///
-  /// @param allOrNothing whether the table's settings only work together. If so, the whole table is
-  ///   skipped when a user setting conflicts with it
+  /// @param allOrNothing if true, all of these defaults are skipped when the user's settings
+  ///   conflict with any of them
   private record DefaultEntry(
       ProjectConfig.PackageEntry entry, String reason, boolean allOrNothing) {
-    /// Returns true if the user's settings contradict these defaults. That happens if the user sets
-    /// the same `config-settings` key, sets `libraries = []`, or reverses a library choice (`!zlib`
-    /// versus `zlib`).
+    /// Returns true if the user's settings contradict these defaults in one of three ways:
+    /// - Both set the same `config-settings` key.
+    /// - The user turns off all libraries with `libraries = []`.
+    /// - One side adds a library (`zlib`) that the other excludes (`!zlib`).
     boolean conflictsWith(PackageBuildConfig userConfig, InstallerBuildSettings installer) {
       Set<String> keys = entry.settings().configSettings().keySet();
       return !Collections.disjoint(keys, userConfig.configSettings().keySet())

@@ -64,26 +64,24 @@ public record ConfigReader(Path folder) {
   private static final String PYPROJECT_KEYS =
       TOP_LEVEL_KEYS + " " + String.join(" ", BACKEND_KEYS);
 
-  /// The environment variables that settings cannot override, because asaman sets them for every
-  /// build or the build's paths depend on them.
+  /// The environment variables that users may not set for a build. asaman controls them to keep
+  /// builds and their paths reproducible.
   private static final Set<String> RESERVED_VARIABLES =
       Set.of("PATH", "HOME", "TMPDIR", "SOURCE_DATE_EPOCH", "PYTHONHASHSEED", "PWD");
 
   private static final Pattern VARIABLE_NAME_PATTERN = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-  /// Reads the asaman settings for a lock or requirements file. Uses the first of these that
-  /// applies:
+  /// Reads the asaman settings for a dependency file, such as `uv.lock`. Looks in this order:
   ///
-  /// 1. For the lock of a PEP 723 script, `[tool.asaman]` inside the script.
-  /// 2. The enclosing project's settings, if they list the file under `[tool.asaman.sync]`.
-  /// 3. The settings in the same folder as the file.
+  /// 1. For `script.py.lock`, the inline `[tool.asaman]` table in `script.py`.
+  /// 2. The enclosing project, if its `[tool.asaman.sync]` table lists the dependency file.
+  /// 3. The folder of the dependency file.
   ///
-  /// @param ownershipCheck throws if another user may have planted a settings file; runs before
-  ///   parsing
-  public static ProjectConfig readForInput(Path requirements, Consumer<Path> ownershipCheck) {
-    Path folder = Optional.ofNullable(requirements.getParent()).orElse(Path.of(""));
+  /// @param ownershipCheck called before a settings file is used; throws if its owner is untrusted
+  public static ProjectConfig readForInput(Path dependencyFile, Consumer<Path> ownershipCheck) {
+    Path folder = Optional.ofNullable(dependencyFile.getParent()).orElse(Path.of(""));
     Optional<InlineScriptMetadata> script =
-        InlineScriptMetadata.readForLock(requirements)
+        InlineScriptMetadata.readForLock(dependencyFile)
             .filter(candidate -> candidate.metadata().tableAt("tool").has("asaman"));
     if (script.isPresent()) {
       ownershipCheck.accept(script.get().file());
@@ -92,23 +90,23 @@ public record ConfigReader(Path folder) {
               .read(script.get().metadata().tableAt("tool.asaman"), TOP_LEVEL_KEYS);
       return inlineConfig.withOptionsAndSyncConfigs(
           inlineConfig.options(),
-          readEnclosingProjectConfig(requirements, ownershipCheck)
+          readEnclosingProjectConfig(dependencyFile, ownershipCheck)
               .map(ProjectConfig::syncConfigs)
               .orElse(List.of()));
     }
-    return ProjectRootFinder.settingsFolder(requirements).equals(folder)
+    return ProjectRootFinder.settingsFolder(dependencyFile).equals(folder)
         ? readFromFolder(folder, ownershipCheck)
-        : readEnclosingProjectConfig(requirements, ownershipCheck)
+        : readEnclosingProjectConfig(dependencyFile, ownershipCheck)
             .orElseGet(() -> readFromFolder(folder, ownershipCheck));
   }
 
-  /// Returns the settings of the project that contains a requirements file. Returns empty if the
-  /// project's `[tool.asaman.sync]` table does not list that file.
+  /// Reads the settings of the project that contains `requirementsFile`. The settings apply only if
+  /// they list that file under `[tool.asaman.sync]`. Returns empty otherwise.
   private static Optional<ProjectConfig> readEnclosingProjectConfig(
-      Path input, Consumer<Path> ownershipCheck) {
+      Path requirementsFile, Consumer<Path> ownershipCheck) {
     try {
-      return Optional.of(readFromFolder(ProjectRootFinder.settingsFolder(input), ownershipCheck))
-          .filter(rootConfig -> rootConfig.findSyncConfig(input).isPresent());
+      return Optional.of(readFromFolder(ProjectRootFinder.settingsFolder(requirementsFile), ownershipCheck))
+          .filter(rootConfig -> rootConfig.findSyncConfig(requirementsFile).isPresent());
     } catch (AsamanException _) {
       // Ignore invalid settings in the enclosing project. The commands that need them, such as
       // `asaman sync`, report the error themselves.
@@ -159,8 +157,8 @@ public record ConfigReader(Path folder) {
   /// Returns true if a `pyproject.toml` may contain asaman settings, based on a search for the word
   /// "asaman".
   ///
-  /// Runs `ownershipCheck` only after that search, so that an unrelated file owned by another user
-  /// causes no error.
+  /// @param ownershipCheck throws if another user may have planted the file. It is skipped for
+  ///   files without the word, because asaman ignores them anyway
   private static boolean mayContainSettings(Path pyproject, Consumer<Path> ownershipCheck) {
     if (!Files.isRegularFile(FileAccessTracker.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);

@@ -86,10 +86,10 @@ public record InstallerBuildSettings(List<Setting> entries) {
           : pairKey(value);
     }
 
-    /// Returns the sort key that is used to compare two lists of settings regardless of order.
+    /// Returns the key for sorting settings into a canonical order.
     ///
-    /// Order does matter between `CC=gcc` and `CC=clang`, because the first one wins. Such settings
-    /// share a key (`CC`), so sorting keeps their order.
+    /// `CC=gcc` and `CC=clang` both get the key `CC`, so a stable sort never swaps them. Swapping
+    /// them would change which value the build uses.
     private String sortKey() {
       return switch (kind) {
         case BUILD_CONSTRAINT_DEPENDENCIES, EXTRA_BUILD_DEPENDENCIES, NO_BINARY_PACKAGE -> value;
@@ -133,10 +133,11 @@ public record InstallerBuildSettings(List<Setting> entries) {
           Requirement.parse(parts[0]), Stream.of(parts).skip(1).map(Hash::parse).toList());
     }
 
-    /// Returns true if a wheel or sdist of `tool` satisfies this constraint. A constraint on a
-    /// different package is always satisfied.
+    /// Returns true if a build tool's version and hash satisfy this constraint. Also returns true
+    /// if this constraint is for a different package.
     ///
-    /// @param matchesAnyHash tests whether the wheel or sdist has one of the given hashes
+    /// @param matchesAnyHash receives this constraint's hashes, and returns true if the tool's
+    ///   wheel or sdist matches one of them
     public boolean allows(Release tool, Predicate<List<Hash>> matchesAnyHash) {
       return !tool.name().equals(requirement.name())
           || (requirement.specifier().contains(tool.version())

@@ -37,9 +37,8 @@ public record PackageBuildConfig(
   /// @param name the path as written in the settings
   /// @param digest the digest of the patch at the time when the settings were read
   public record Patch(String name, Path file, Digest digest) {
-    /// Reads a patch file, undoing git's CRLF conversion on Windows. A converted patch would not
-    /// apply to source files with LF endings. The conversion is detected by a `+++` header line
-    /// that ends in CRLF.
+    /// Reads a patch file. On Windows, git may have changed the patch's line endings to CRLF, which
+    /// would not match source files that use LF. This method then restores the LF endings.
     public static byte[] read(Path file) throws IOException {
       String text = new String(FileAccessTracker.read(file, Integer.MAX_VALUE), ISO_8859_1);
       boolean hasCrlfHeaders =
@@ -57,8 +56,8 @@ public record PackageBuildConfig(
   ///
   /// @param destination the path inside the source tree
   /// @param hashes the accepted hashes, sorted and never empty; the file must match one of them
-  /// @param unpack whether the file is an archive whose top-level folder is extracted as
-  ///   `destination`
+  /// @param unpack true to extract the file as an archive. The contents of its top-level folder go
+  ///   into `destination`
   public record ExtraSource(String destination, URI url, List<Hash> hashes, boolean unpack) {
     String lockLine() {
       return "source "
@@ -157,8 +156,8 @@ public record PackageBuildConfig(
     return with(setting, setting.merge().apply(get(setting), overrides.get(setting)));
   }
 
-  /// Returns a copy with only the settings that affect the given build stages. The `build-tag`
-  /// setting is always dropped, because it applies after the build.
+  /// Returns a copy with only the settings that affect the given build stages. Never includes
+  /// `build-tag`, because wheels are tagged after the last stage.
   public PackageBuildConfig filterByStage(Stage... stages) {
     PackageBuildConfig result = empty(file);
     for (PackageSettingDefinition<?> setting : nonDefaultSettings()) {
@@ -174,17 +173,17 @@ public record PackageBuildConfig(
     return with(setting, setting.defaultValue());
   }
 
-  /// Returns a copy of these default settings without the libraries, environment variables and
-  /// config settings that the user has also set.
+  /// Returns a copy without the libraries, environment variables and `config-settings` that the
+  /// user has overridden. Call this on asaman's built-in settings for a package.
   ///
   /// @param userConfig the user's asaman settings
-  /// @param installer the user's uv or pip settings
+  /// @param installerSettings the user's uv or pip settings
   PackageBuildConfig withoutOverridden(
-      PackageBuildConfig userConfig, InstallerBuildSettings installer) {
+      PackageBuildConfig userConfig, InstallerBuildSettings installerSettings) {
     SortedMap<String, String> variables = new TreeMap<>(environment());
-    variables.keySet().removeAll(installer.variables().keySet());
+    variables.keySet().removeAll(installerSettings.variables().keySet());
     SortedMap<String, List<String>> settings = new TreeMap<>(configSettings());
-    settings.keySet().removeAll(installer.configSettings().keySet());
+    settings.keySet().removeAll(installerSettings.configSettings().keySet());
     List<String> userLibraries =
         userConfig.libraries().orElse(List.of()).stream()
             .map(PackageBuildConfig::libraryName)
@@ -206,7 +205,8 @@ public record PackageBuildConfig(
         libraries().map(libraries -> libraries.stream().map(mapper).toList()));
   }
 
-  /// Returns the package name of a conda requirement such as `libpq=17` or `!libavif`.
+  /// Returns the package name in a conda requirement: `libpq=17` gives `libpq`. Also strips a
+  /// leading `!`, which marks an excluded library.
   public static String libraryName(String requirement) {
     return requirement.replaceFirst("^!?([a-z0-9_.+-]+).*", "$1");
   }

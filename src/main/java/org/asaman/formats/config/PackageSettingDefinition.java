@@ -5,10 +5,10 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Defines one key of a `[packages.NAME]` table, such as `patches`: how its value is parsed, merged
-/// and stored in the build lock.
+/// Defines a per-package setting, such as `patches` in a `[packages.NAME]` table.
 ///
-/// @param merge combines the earlier and the later value when two tables for a package set this key
+/// @param merge combines two values if the setting is given twice for the same package
+/// @param locking how the setting is stored in the build lock
 public record PackageSettingDefinition<T>(
     String key,
     Stage stage,
@@ -17,7 +17,8 @@ public record PackageSettingDefinition<T>(
     BinaryOperator<T> merge,
     Locking<T> locking) {
 
-  /// The step of a build that a setting affects. Locks list settings in this order.
+  /// The step of a build that a setting affects. In asaman's lock file, settings are sorted by
+  /// stage.
   public enum Stage {
     /// The setting downloads extra files into the source tree.
     FETCH,
@@ -39,18 +40,18 @@ public record PackageSettingDefinition<T>(
   /// Describes whether and how a setting is stored in build locks and build records.
   public sealed interface Locking<T> {}
 
-  /// Marks a setting that is stored in build locks and build records, because it can affect the
-  /// wheel. Default values are omitted, so existing locks stay valid when asaman gains a new
-  /// setting.
+  /// Marks a setting that can affect the wheel, and is therefore saved in asaman's lock file and in
+  /// `.build.json` files. Default values are not saved, so old lock files stay valid when asaman
+  /// gains a new setting.
   ///
-  /// @param lines formats the value as lines for the build lock
-  /// @param reorder sorts a list as in the build lock, so that a reordered list does not count as a
-  ///   changed setting
+  /// @param lineFormatter converts the setting's value to lines for the lock file
+  /// @param listSorter sorts a list value into the order saved in the lock file. The user can then
+  ///   reorder the list without making the lock file outdated
   record Locked<T>(
-      Function<T, Stream<String>> lines, BiFunction<SettingsOrderRestorer, T, T> reorder)
+      Function<T, Stream<String>> lineFormatter, BiFunction<SettingsListSorter, T, T> listSorter)
       implements Locking<T> {
-    Locked(Function<T, Stream<String>> lines) {
-      this(lines, (_, value) -> value);
+    Locked(Function<T, Stream<String>> lineFormatter) {
+      this(lineFormatter, (_, value) -> value);
     }
   }
 
@@ -61,7 +62,7 @@ public record PackageSettingDefinition<T>(
 
   Stream<String> lockLines(PackageBuildConfig config) {
     return locking instanceof Locked<T> lockFormat
-        ? lockFormat.lines().apply(config.get(this))
+        ? lockFormat.lineFormatter().apply(config.get(this))
         : Stream.empty();
   }
 }

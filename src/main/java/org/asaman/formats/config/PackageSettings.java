@@ -17,17 +17,18 @@ import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.config.PackageSettingDefinition.Locked;
 import org.asaman.formats.config.PackageSettingDefinition.NotLocked;
 import org.asaman.formats.config.PackageSettingDefinition.Stage;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.wheel.WheelBuildTag;
 
-/// Defines every key that a `[packages.NAME]` table accepts.
+/// Defines the per-package settings that users can put in a `[packages.NAME]` table.
 ///
-/// Do not reorder the constants. Settings are written in declaration order, so reordering them
-/// would invalidate build locks and cache keys.
+/// Do not reorder the constants. Existing build locks and cache keys list the settings in this
+/// order, and would stop matching.
 public final class PackageSettings {
   private static final List<PackageSettingDefinition<?>> DECLARATIONS = new ArrayList<>();
 
-  /// Replaces all build requirements that the source declares or its backend requests.
+  /// The user's own list of build requirements for a package. If set, asaman ignores both
+  /// `build-system.requires` and any requirements that the build backend asks for.
   public static final PackageSettingDefinition<Optional<List<String>>> BUILD_REQUIRES =
       declare(
           "build-requires",
@@ -80,9 +81,9 @@ public final class PackageSettings {
                   options,
                   (key, values) ->
                       "config-settings "
-                          + TomlLiterals.key(key)
+                          + TomlValueFormatter.key(key)
                           + " = "
-                          + TomlLiterals.array(values))));
+                          + TomlValueFormatter.array(values))));
 
   public static final PackageSettingDefinition<List<Patch>> PATCHES =
       declare(
@@ -102,7 +103,7 @@ public final class PackageSettings {
           PackageSettings::append,
           new Locked<>(
               sources -> sources.stream().map(ExtraSource::lockLine),
-              SettingsOrderRestorer::sortSources));
+              SettingsListSorter::sortSources));
 
   /// The subdirectory that contains the project to build, such as `bindings/python`. Always uses
   /// forward slashes.
@@ -144,8 +145,9 @@ public final class PackageSettings {
           PackageSettings::appendOrClear,
           lockedAsUnorderedArray("libraries"));
 
-  /// Extra files and directories to copy into the wheel from the build's conda packages. Maps each
-  /// source path to its path in the wheel, such as `"share/proj" = "pyproj/data"`.
+  /// The `include` setting, which copies files from conda packages into the wheel. For example,
+  /// `"share/proj" = "pyproj/data"` copies conda's `share/proj` folder to `pyproj/data` in the
+  /// wheel.
   public static final PackageSettingDefinition<Optional<SortedMap<String, String>>> INCLUDE =
       declare(
           "include",
@@ -157,7 +159,7 @@ public final class PackageSettings {
               formatEntries(
                   paths.orElseThrow(),
                   (from, to) ->
-                      "include " + TomlLiterals.string(from) + " = " + TomlLiterals.string(to))));
+                      "include " + TomlValueFormatter.string(from) + " = " + TomlValueFormatter.string(to))));
 
   /// The shared libraries or conda-forge packages that must not be bundled into the wheel.
   public static final PackageSettingDefinition<Optional<List<String>>> SYSTEM_LIBRARIES =
@@ -236,7 +238,7 @@ public final class PackageSettings {
 
   private static Locked<Optional<List<String>>> lockedAsUnorderedArray(String key) {
     return new Locked<>(
-        value -> value.stream().map(names -> key + " " + TomlLiterals.array(names)),
+        value -> value.stream().map(names -> key + " " + TomlValueFormatter.array(names)),
         (restorer, value) -> value.map(names -> restorer.sortArray(key, names)));
   }
 

@@ -8,16 +8,15 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.WheelBuildTag;
 
-/// Parses and validates the values of one `[packages.NAME]` table.
-///
-/// @param reader resolves paths relative to the settings file
+/// Parses and validates one `[packages.NAME]` table of the user's settings file, such as
+/// `asaman.toml`. Paths in the table are relative to that file.
 public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private static final long MAX_PATCH_BYTES = 16L << 20;
 
@@ -173,7 +172,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private static String requireMatch(String text, String regex, String description) {
     if (!text.matches(regex)) {
       throw new IllegalArgumentException(
-          "'" + PrintableText.truncate(text, 100) + "' is not " + description);
+          "'" + DisplayTextSanitizer.truncate(text, 100) + "' is not " + description);
     }
     return text;
   }

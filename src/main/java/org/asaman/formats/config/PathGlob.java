@@ -34,8 +34,10 @@ public record PathGlob(String text) {
     return ends.get(path.length());
   }
 
-  /// Matches one glob token: a literal character, `*`, `**` or `**/`. Takes the offsets in `path`
-  /// that matching has reached so far, and returns the offsets reachable after the token.
+  /// Tries to match one glob token at each start offset in the path, and returns all offsets where
+  /// a match ends.
+  ///
+  /// @param token a literal character, `*`, `**` or `**/`
   private static BitSet advance(BitSet starts, String token, String path) {
     BitSet ends = new BitSet();
     if (token.startsWith("*")) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -18,9 +18,8 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// The parsed asaman settings of a project, from `asaman.toml` or `[tool.asaman]`.
 ///
 /// @param packageEntries the `[packages.NAME]` tables
-/// @param seeds build tools that may be downloaded as wheels to break a cycle, in which tools need
-///   each other to build
-/// @param allowBinary build tools that may be downloaded as wheels despite `--build-deps=source`
+/// @param seeds build tools whose prebuilt wheels may be used to break a dependency cycle
+/// @param allowBinary build tools whose prebuilt wheels may be used even with `--build-deps=source`
 /// @param onlyBinary packages to download as wheels instead of building them
 /// @param options defaults for command-line options, such as `--output=wheels`
 public record ProjectConfig(
@@ -57,8 +56,9 @@ public record ProjectConfig(
   }
 
   /// Returns this configuration if its settings file exists. Otherwise returns an empty
-  /// configuration that points to a new `asaman.toml` in the same folder.
-  public ProjectConfig orNewFile() {
+  /// configuration whose file path is `asaman.toml` in the same folder. This method does not create
+  /// that file.
+  public ProjectConfig orDefaultIfFileMissing() {
     return Files.exists(Path.of(file))
         ? this
         : empty(Path.of(file).resolveSibling(ConfigReader.ASAMAN_TOML).toString());
@@ -85,10 +85,11 @@ public record ProjectConfig(
             PackageBuildConfig::mergedWith);
   }
 
-  /// Returns the build settings for a release, including the options on its requirement line.
+  /// Returns the build settings for a release.
   ///
-  /// @param line the dependency's requirement line. Empty for the user's own project, which ignores
-  ///   the global `build-tag = "auto"` setting
+  /// For a dependency, the result includes the options on its line in the requirements file, and
+  /// the global `build-tag = "auto"` setting. For the user's own project, `line` is empty and
+  /// neither is included.
   public PackageBuildConfig forDependency(Release release, Optional<RequirementLine> line) {
     PackageBuildConfig packageConfig = forPackage(release.name(), release.version());
     return line.map(dependency ->
@@ -123,12 +124,14 @@ public record ProjectConfig(
   public Optional<SyncCommandConfig> findSyncConfig(Path input) {
     return syncConfigs.stream()
         .filter(syncConfig ->
-            RealPath.resolveParent(syncConfig.input()).equals(RealPath.resolveParent(input)))
+            PathCanonicalizer.resolveParent(syncConfig.input()).equals(PathCanonicalizer.resolveParent(input)))
         .findFirst();
   }
 
-  /// Returns these settings with the overrides from `[tool.asaman.sync."FILE"]`, where FILE is
-  /// `input`. If that table exists, the output folder defaults to `wheels/` in the project root.
+  /// Returns the settings for one dependency file.
+  ///
+  /// For example, a `[tool.asaman.sync."uv.lock"]` table overrides the general settings for
+  /// `uv.lock`. With such a table, the output folder defaults to `wheels/` in the project root.
   public ProjectConfig forInput(Path input) {
     return findSyncConfig(input)
         .map(syncConfig -> {
@@ -201,10 +204,10 @@ public record ProjectConfig(
         syncConfigs);
   }
 
-  /// Returns a copy that allows prebuilt wheels for more build tools.
+  /// Returns a copy with the values of `--seed` and `--allow-binary` added.
   ///
-  /// @param extraSeeds the tools named by `--seed`, whose prebuilt wheels break dependency cycles
-  /// @param extraAllowBinary the tools named by `--allow-binary`
+  /// Both options name build tools that may be downloaded instead of built from source. `--seed`
+  /// allows this only to break a dependency cycle.
   public ProjectConfig withSeedsAndAllowBinary(
       Set<ProjectName> extraSeeds, Set<ProjectName> extraAllowBinary) {
     return new ProjectConfig(

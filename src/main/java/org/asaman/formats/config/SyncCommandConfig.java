@@ -10,21 +10,21 @@ import java.util.function.Function;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The settings in one `[tool.asaman.sync."FILE"]` table, which configures `asaman sync` for a file
-/// such as `uv.lock` or `requirements.txt`.
+/// The `asaman sync` settings for one dependency file, from a table such as
+/// `[tool.asaman.sync."uv.lock"]`.
 ///
-/// @param name the `FILE` in the table header
-/// @param pythons the Python versions to build for. A full version such as `3.12.4` is also used to
-///   evaluate `python_full_version` markers
-/// @param inBuildOrder true if the Python versions have been sorted in the order of their builds
-/// @param keys the TOML keys present in this table, which override those in `[tool.asaman]`
+/// @param name the file name in the table header
+/// @param pythons the Python versions to build for, such as `3.12`. Giving `3.12.4` also sets the
+///   `python_full_version` marker
+/// @param inBuildOrder true if the `pythons` list is already sorted in build order
+/// @param keys the TOML keys that this table sets; they override `[tool.asaman]`
 /// @param options defaults for command-line options, such as `--output=wheels`
 
 public record SyncCommandConfig(
     String name,
     Path input,
     GroupAndExtraSelection selection,
-    Set<OnlyBinaryEntry> onlyBinary,
+    Set<OnlyBinaryOptionValue> onlyBinary,
     List<String> pythons,
     boolean inBuildOrder,
     List<String> platforms,
@@ -62,7 +62,7 @@ public record SyncCommandConfig(
             new TreeSet<>(table.strings("extras")),
             table.isTrue("all-groups"),
             table.isTrue("all-extras")),
-        new TreeSet<>(table.parseEach("only-binary", OnlyBinaryEntry::parse)),
+        new TreeSet<>(table.parseEach("only-binary", OnlyBinaryOptionValue::parse)),
         table.stringOrStrings("python").stream()
             .map(text -> table.parseValue("python", text, SyncCommandConfig::validatePython))
             .distinct()
@@ -75,8 +75,8 @@ public record SyncCommandConfig(
         optionParser.apply(table));
   }
 
-  /// Returns a copy with `pythons` sorted in the order of `minorVersions`. Unlisted versions come
-  /// last.
+  /// Returns a copy whose Python versions follow the given order, such as 3.13 before 3.12.
+  /// Versions that are missing from `minorVersions` come last.
   SyncCommandConfig withBuildOrder(List<String> minorVersions) {
     Comparator<String> order =
         Comparator.comparingInt(python -> {
@@ -104,10 +104,11 @@ public record SyncCommandConfig(
     return text;
   }
 
-  /// Returns true if these sync settings override a project-wide option, such as `--output=wheels`.
+  /// Returns true if `[tool.asaman.sync]` overrides the given option from `[tool.asaman]`, such as
+  /// `--output=wheels`.
   ///
-  /// Non-hermetic builds always keep the project-wide `--python`, because they need it to select an
-  /// installed interpreter.
+  /// `--python` is overridden only with `--hermetic`, which downloads Python. Other builds still
+  /// need that option to select an installed interpreter.
   boolean overrides(String option) {
     String key = option.replaceAll("(?s)^--|=.*", "");
     return keys.contains(key) && (hermetic || !key.equals("python"));

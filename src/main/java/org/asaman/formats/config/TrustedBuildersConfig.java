@@ -50,7 +50,8 @@ public record TrustedBuildersConfig(int quorum, List<TrustedBuilder> builders) {
         quorum, builders.stream().filter(builder -> !builder.keys().contains(localKey)).toList());
   }
 
-  /// Returns a value for equality checks that ignores the order of the builders and their keys.
+  /// Returns a key for comparing two configurations with `equals`. The order of the builders and of
+  /// their public keys does not affect the result.
   List<?> comparisonKey() {
     return List.of(
         quorum,

@@ -9,11 +9,12 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// A project's verification policy for the wheels that it installs, from `[tool.asaman.verify]`.
+/// The settings for `asaman verify`, from `[tool.asaman.verify]`.
 ///
-/// @param require how closely a rebuilt wheel must match the published one, such as `equivalent`
-/// @param flags the boolean settings that are true
-/// @param acceptedFindings the entries of `asaman-accepted.toml`
+/// @param require the minimum result that a wheel needs to pass, such as `equivalent`
+/// @param flags the on/off settings that are enabled
+/// @param acceptedFindings the reported problems that the user has accepted in
+///   `asaman-accepted.toml`
 public record VerificationConfig(
     Optional<VerificationResultLabel> require,
     Set<BooleanVerificationSetting> flags,
@@ -27,10 +28,10 @@ public record VerificationConfig(
   /// A `[[tool.asaman.verify.allow]]` entry, which tells `asaman verify` to tolerate one kind of
   /// failure for a package.
   ///
-  /// @param version the package version. Empty if the entry has `paths`, or if the package does not
-  ///   come from an index
+  /// @param version the version that the entry applies to. Entries for generated files have no
+  ///   version, and neither do entries for git, URL or path dependencies
   /// @param sha256 if present, limits the entry to the wheel with this hash
-  /// @param paths generated files that may be missing from the package's git repository
+  /// @param paths generated files that are allowed to be missing from the package's git repository
   public record AllowEntry(
       ProjectName name,
       Optional<Version> version,
@@ -45,8 +46,10 @@ public record VerificationConfig(
     }
   }
 
-  /// Finds the entry in the user's `allow` setting that accepts this verification result for this
-  /// wheel.
+  /// Finds the entry in the user's `allow` list that lets a wheel pass verification despite the
+  /// given result.
+  ///
+  /// @param sha256 the hash of the wheel
   public Optional<AllowEntry> findAllowEntry(
       Release release, VerificationResultLabel result, String sha256) {
     return findAllowEntry(release.name(), Optional.of(release.version()), result, sha256);

@@ -18,13 +18,14 @@ public enum VerificationResultLabel {
   UNEXPLAINED,
   REPOSITORY_DIFFERS,
   REPOSITORY_UNKNOWN,
-  /// Marks files that are missing from a package's git repository because they are generated. Users
-  /// set this label in `[[tool.asaman.verify.allow]]`, and it applies to all versions of the
-  /// package.
+  /// The user has declared that some files are generated, so they may be missing from the package's
+  /// git repository. Such a declaration in `[[tool.asaman.verify.allow]]` covers all versions of
+  /// the package.
   GENERATED,
   REPOSITORY_VERIFIED;
 
-  /// Returns the valid values of `require` in `[tool.asaman.verify]`.
+  /// Returns the labels that users may give as the value of the `tool.asaman.verify.require`
+  /// setting.
   public static List<VerificationResultLabel> validForRequire() {
     return List.copyOf(EnumSet.range(MATCH, COMPILED));
   }

@@ -91,11 +91,11 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.StaleLock(lock, message, ""));
   }
 
-  /// Attributes a failure to install build tools to the given package. Returns any other error
-  /// unchanged.
+  /// If this error is about installing build tools, returns a copy that names the given package.
+  /// Otherwise returns this error unchanged.
   ///
-  /// Several packages can share the same build tools, and each package should report the failure
-  /// under its own name.
+  /// Packages can share build tools, so one failed installation may be reported for several
+  /// packages.
   public AsamanException forPackage(String subject) {
     return problem instanceof Problem.UnresolvedBuildRequirements failure
             && !failure.subject().equals(subject)

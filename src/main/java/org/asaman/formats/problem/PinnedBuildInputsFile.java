@@ -3,11 +3,11 @@ package org.asaman.formats.problem;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// Identifies a file that pins a build's inputs, such as `pyproject.build.toml`. Error messages use
-/// its kind to tell the user how to regenerate it.
+/// The path and type of a file that pins a build's inputs, such as the build lock.
 ///
-/// @param strict true to fail if a pin cannot be checked, for example because the index is down;
-///   false to only warn
+/// @param kind determines which command an error message suggests for regenerating the file
+/// @param strict true to fail if a pinned package cannot be verified, for example because the index
+///   is down; false to only warn
 public record PinnedBuildInputsFile(Path path, Kind kind, boolean strict) {
   public PinnedBuildInputsFile(Path path, Kind kind) {
     this(path, kind, kind == Kind.RECORD_OR_RECIPE);

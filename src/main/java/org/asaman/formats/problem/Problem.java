@@ -106,10 +106,10 @@ public sealed interface Problem {
     }
   }
 
-  /// A lock file from `asaman lock` that no longer matches the requirements or the source code.
+  /// The build lock no longer matches the user's requirements or a package's source.
   ///
   /// @param message describes what changed
-  /// @param projectToUpgrade the project to suggest for `asaman lock --upgrade`, or empty
+  /// @param projectToUpgrade the `NAME` in the hint "run asaman lock --upgrade NAME"; may be empty
   record StaleLock(PinnedBuildInputsFile lock, String message, String projectToUpgrade)
       implements Problem {}
 
@@ -168,11 +168,12 @@ public sealed interface Problem {
   /// An internal error in asaman that fails one package without affecting the others.
   record Bug(String subject, RuntimeException cause) implements Problem {}
 
-  /// Adds a requirement's file and line to an error that occurred after parsing, such as a failed
-  /// download.
+  /// Wraps an error, such as a failed download, with the file and line that declare the affected
+  /// requirement.
   record AtLine(String file, int line, Problem problem) implements Problem {}
 
-  /// A failure in a package that the user did not request, but that other packages need to build.
+  /// Wraps the failure of a build requirement, such as setuptools, that the user did not request
+  /// directly.
   record BuildDependencyFailed(String subject, Problem problem) implements Problem {}
 
   /// All package failures of one run, reported together at the end.

@@ -27,7 +27,7 @@ public final class ProblemFormatter {
   /// characters escaped.
   public static List<String> lines(Problem problem) {
     return formatUnescaped(problem)
-        .map(line -> PrintableText.escape(PrintableText.truncate(line, MAX_LINE_LENGTH)))
+        .map(line -> DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, MAX_LINE_LENGTH)))
         .toList();
   }
 
@@ -77,7 +77,7 @@ public final class ProblemFormatter {
                   + ": is quarantined by the index"
                   + (p.reason().isEmpty()
                       ? ""
-                      : " (" + PrintableText.truncate(p.reason(), 500) + ")")
+                      : " (" + DisplayTextSanitizer.truncate(p.reason(), 500) + ")")
                   + hintSuffix("do not install it"));
       case Problem.BadInterpreter p ->
           Stream.of(p.path() + ": " + p.message() + hintSuffix(p.hint()));

@@ -10,8 +10,8 @@ public final class SecretRedactor {
   private static final Pattern AMBIGUOUS_URL_PATTERN =
       Pattern.compile("(://?)[^/\\s?]*+\\?[^/\\s]*@\\S*[^\\s']");
 
-  /// Matches a URL's query string. In text without a URL scheme, matches only `?NAME=…`, so a file
-  /// name such as `what?.txt` is left alone.
+  /// Matches a URL's query string, or a stand-alone query such as `?token=abc`. Does not match a
+  /// file name such as `what?.txt`.
   private static final Pattern QUERY_PATTERN =
       Pattern.compile("(:/[^\\s?]*+\\?|\\?(?=[\\w-]++=))\\S*[^\\s']");
 

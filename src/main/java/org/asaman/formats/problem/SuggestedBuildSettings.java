@@ -6,14 +6,13 @@ import java.util.Map;
 
 /// Settings that may fix a package's failed build.
 ///
-/// `asaman sync --fix` writes them to the user's settings file, so never copy a value from an
-/// untrusted build log. Take values only from asaman's built-in tables or from the user's lock
-/// file.
+/// The values must come from asaman itself or from the user's lock file, never from the untrusted
+/// build log. `asaman sync --fix` writes them to the user's settings file.
 ///
-/// @param packages the project name, with a version if the suggestion applies only to that version
+/// @param packages the NAME of the `[packages.NAME]` table to edit, optionally with a version
 /// @param reason why the build needs these settings, without a final period
-/// @param lists the values to append to settings such as `libraries`
-/// @param environment the complete new value of each environment variable
+/// @param lists the entries to append to each list-valued setting, such as `libraries`
+/// @param environment the environment variables to set or overwrite
 public record SuggestedBuildSettings(
     String packages,
     String reason,

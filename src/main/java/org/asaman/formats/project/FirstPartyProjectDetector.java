@@ -24,26 +24,26 @@ public final class FirstPartyProjectDetector {
   private final Path workingFolder;
   private final List<Path> projectRoots;
 
-  /// Creates a detector that treats two projects as first-party: the one in `workingFolder`, and
-  /// the one that contains `input`.
+  /// Creates a detector for the user's own projects. The project in the working folder counts as
+  /// the user's own.
   ///
-  /// @param input a requirements file or virtual environment
+  /// @param input a requirements file or virtual environment. The project that contains it also
+  ///   counts as the user's own
   public FirstPartyProjectDetector(Path workingFolder, Path input) {
     this.workingFolder = workingFolder;
     this.projectRoots =
         Stream.of(workingFolder, ProjectDependencyFiles.projectFolderOf(input))
-            .map(RealPath::of)
+            .map(PathCanonicalizer::of)
             .distinct()
             .toList();
   }
 
-  /// Decides whether a path or URL requirement, such as `-e .`, refers to the user's own code.
-  ///
-  /// @return a `WorkspaceProject` for the user's code, or a `NonIndexDependency` for a third-party
-  ///   folder. Empty for a third-party URL or archive, or a third-party folder whose project name
-  ///   is unknown
+  /// Classifies a path or URL requirement, such as `-e .`. Returns:
+  /// - a `WorkspaceProject` if it refers to the user's own code
+  /// - a `NonIndexDependency` if it refers to a third-party folder with a known project name
+  /// - empty in all other cases
   public Optional<RequirementTarget> identify(UrlOrPathRequirement reference) {
-    Optional<Path> folder = reference.resolveFolder(workingFolder).map(RealPath::of);
+    Optional<Path> folder = reference.resolveFolder(workingFolder).map(PathCanonicalizer::of);
     if (folder.isEmpty()) {
       return isCurrentCheckout(reference)
           ? Optional.of(
@@ -109,7 +109,7 @@ public final class FirstPartyProjectDetector {
                       return sources.keys().stream()
                           .filter(sources::isTable)
                           .flatMap(name -> sources.table(name).optionalString("path").stream())
-                          .filter(path -> RealPath.of(root.resolve(path)).equals(folder))
+                          .filter(path -> PathCanonicalizer.of(root.resolve(path)).equals(folder))
                           .findFirst();
                     })
                 .isPresent());

@@ -29,8 +29,9 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
       throw AsamanException.badFile(file, "is a link to a missing file", "restore the script");
     }
     List<String> lines = ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES).lines().toList();
-    // A UTF-16 script read as UTF-8 contains NUL and U+FFFD characters. Strip them, so that its
-    // metadata block causes an error instead of being overlooked.
+    // Also find the metadata block in a UTF-16 script, so that the wrong encoding is reported
+    // below. To do so, strip the NUL and U+FFFD characters that result from reading UTF-16 as
+    // UTF-8.
     int[] blockStarts =
         IntStream.range(0, lines.size())
             .filter(i ->

@@ -72,10 +72,10 @@ public final class ProjectDependencyFiles {
         : folder;
   }
 
-  /// Returns the path on which to call `resolveSibling` to find `asaman.toml` or `pyproject.toml`.
+  /// Returns a path whose parent folder should be searched for `asaman.toml` or `pyproject.toml`.
   ///
-  /// Usually returns `file` unchanged. If the file is in a `requirements` folder that has no
-  /// settings, returns that folder, so that the lookup happens one level up.
+  /// This is usually `file` itself. For `app/requirements/dev.txt` it is `app/requirements`, so
+  /// that `app` is searched, unless the `requirements` folder has its own settings file.
   public static Path settingsLookupPath(Path file) {
     Path folder = file.resolveSibling("");
     return folder.endsWith(REQUIREMENTS_FOLDER)
@@ -96,7 +96,7 @@ public final class ProjectDependencyFiles {
             new String(FileAccessTracker.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
   }
 
-  /// Reads a file as UTF-8, up to the size limit for locks. Returns `""` if the file is missing.
+  /// Reads up to 16 MiB of a file as UTF-8. Returns an empty string if the file is missing.
   public static String readText(Path file) {
     return readPrefix(file, (int) TomlTableReader.MAX_LOCK_BYTES);
   }
@@ -113,7 +113,7 @@ public final class ProjectDependencyFiles {
     if (!FileAccessTracker.isDirectory(folder)) {
       return List.of();
     }
-    return ExceptionTranslator.read(folder.toAbsolutePath(), () -> FolderListing.glob(folder, glob))
+    return ExceptionTranslator.read(folder.toAbsolutePath(), () -> DirectoryLister.glob(folder, glob))
         .stream()
         .filter(FileAccessTracker::isRegularFile)
         .sorted()

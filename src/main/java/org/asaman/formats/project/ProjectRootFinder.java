@@ -28,8 +28,8 @@ public final class ProjectRootFinder {
             .orElse(folder);
   }
 
-  /// Returns the folder to read settings from. A `pyproject.toml` or `asaman.toml` next to `input`
-  /// takes priority over the project root.
+  /// Returns the input file's folder if it contains a `pyproject.toml` or `asaman.toml`. Otherwise
+  /// returns the project root.
   public static Path settingsFolder(Path input) {
     return hasSettings(input.resolveSibling("")) ? input.resolveSibling("") : find(input);
   }

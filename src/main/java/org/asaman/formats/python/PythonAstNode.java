@@ -24,7 +24,8 @@ public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children
     /// A keyword argument or parameter default, `name=value`. The text is the name, and the child
     /// is the value.
     KEYWORD,
-    /// An attribute access, `object.name`. The text is the name, and the child is the object.
+    /// An attribute access. For `os.path`, this node's `text` is `path`, and its child node is
+    /// `os`.
     ATTRIBUTE,
     /// A call. The children are the function followed by its arguments.
     CALL,
@@ -57,10 +58,11 @@ public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children
     /// A function definition. The text is the name, and the children are the parameter list and the
     /// body.
     FUNCTION,
-    /// A class definition. The text is the name, and the child is the body.
+    /// A class definition. This node's `text` is the class name, and its child node is the class
+    /// body.
     CLASS,
-    /// `return`, `break` or `continue`. The text is the keyword, and the child is the return value
-    /// or `None`.
+    /// A `return`, `break` or `continue` statement. The node's text is the keyword. Its only child
+    /// is the returned expression, which defaults to `None`.
     JUMP
   }
 

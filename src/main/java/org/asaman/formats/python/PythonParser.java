@@ -200,8 +200,8 @@ public final class PythonParser {
     do {
       String name = parser.skip("*") ? "*" : parseDottedName();
       PythonAstNode qualifiedName = PythonAstNode.of(Kind.NAME, modulePrefix + name);
-      // For `import a.b`, record only `a.b`, although Python also defines `a`. Callers already
-      // assume that an unknown name such as `a` is a module.
+      // `import a.b` also defines the name `a`. That name needs no node of its own, because callers
+      // treat every undefined name as a module.
       imports.add(
           PythonAstNode.of(
               Kind.IMPORT, parser.skip("as") ? parser.next().text() : name, qualifiedName));

@@ -38,8 +38,8 @@ public final class PythonTokenizer {
 
   /// Tokenizes a whole source file.
   ///
-  /// @throws IllegalArgumentException if the source is malformed, or declares an encoding that
-  ///   could hide code
+  /// @throws IllegalArgumentException if the source is malformed or declares an unusual encoding.
+  ///   For example, UTF-7 can disguise code as a comment
   public static List<PythonToken> tokenize(String text) {
     String source =
         text.replaceFirst("^\uFEFF", "").replace("\r\n", "\n").replace('\r', '\n') + "\n";

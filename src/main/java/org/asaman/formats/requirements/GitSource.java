@@ -25,10 +25,12 @@ public record GitSource(
   private static final Pattern COMMIT_IN_URL_PATTERN =
       Pattern.compile("[@#](" + COMMIT_REGEX + ")(?:[#?&]|$)");
 
-  /// Parses a Git URL from a requirements file or a lock. Returns empty if no full commit hash is
-  /// given, the URL or subdirectory is unsafe, or Git LFS is required.
+  /// Parses a Git URL from a requirements file or lock file.
   ///
-  /// @param commit the commit, if the lock stores it separately from the URL
+  /// Returns empty unless a full commit hash is given. Also returns empty if the URL is unsafe,
+  /// asks for Git LFS, or has `..` in its subdirectory.
+  ///
+  /// @param commit the commit hash, for lock files that store it outside the URL
   public static Optional<GitSource> parse(
       String url, Optional<String> commit, Optional<String> subdirectory) {
     String repositoryUrl =
@@ -57,8 +59,8 @@ public record GitSource(
                 lastMatch(REVISION_PATTERN, url).map(UrlOrPathRequirement::percentDecode)));
   }
 
-  /// Returns a copy with the given branch or tag, or an unchanged copy if none is given. Needed for
-  /// lock files that store the branch or tag separately from the URL.
+  /// Returns a copy with the given branch or tag, if present. Some lock files, such as
+  /// `Pipfile.lock`, store this name in a separate field instead of in the URL.
   public GitSource withRevision(Optional<String> lockedRevision) {
     return new GitSource(repositoryUrl, commit, subdirectory, lockedRevision.or(() -> revision));
   }

@@ -78,11 +78,13 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
     }
   }
 
-  /// Returns true if this line could smuggle in a second line that only pip sees.
+  /// Returns true if this line could hide a second line that only pip sees.
   ///
-  /// Some UTF-8 characters, such as `Å`, contain the byte 0x85. If pip decodes the file as Latin-1,
-  /// it takes that byte for a line break. Plain words after the break are harmless: pip rejects
-  /// them as a requirement without a hash.
+  /// In UTF-8, characters such as `Å` contain the byte 0x85. pip treats that byte as a line break
+  /// if it decodes the file as Latin-1.
+  ///
+  /// Returns false if only plain words follow the byte. They cannot install anything, because pip
+  /// would require a `--hash`.
   private static boolean hasHiddenLine(String latin1Line) {
     int lineBreak = latin1Line.indexOf(0x85);
     return lineBreak >= 0

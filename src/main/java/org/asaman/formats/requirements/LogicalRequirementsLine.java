@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 record LogicalRequirementsLine(int number, String rawText, String expandedText) {
   private static final Pattern COMMENT_PATTERN =
       Pattern.compile(
-          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonWhitespace.WHITESPACE_CHARS + "]"),
+          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonStringMethods.WHITESPACE_CHARS + "]"),
           Pattern.DOTALL);
   private static final Pattern VARIABLE_PATTERN = Pattern.compile("\\$\\{([A-Z0-9_]+)}");
 
@@ -25,14 +25,15 @@ record LogicalRequirementsLine(int number, String rawText, String expandedText) 
     StringBuilder joinedLine = new StringBuilder();
     int number = 0;
     int startLine = 1;
-    for (String line : PythonWhitespace.splitLines(content)) {
+    for (String line : PythonStringMethods.splitLines(content)) {
       number++;
-      boolean isComment = PythonWhitespace.strip(line).startsWith("#");
+      boolean isComment = PythonStringMethods.strip(line).startsWith("#");
       if (line.endsWith("\\") && !isComment) {
-        joinedLine.append(PythonWhitespace.strip(line, c -> c == '\\'));
+        joinedLine.append(PythonStringMethods.strip(line, c -> c == '\\'));
         continue;
       }
-      // `#` starts a comment only after whitespace, so add a space when joining a comment line.
+      // A comment line may be appended to a previous line that ended in a backslash. Insert a
+      // space, because `#` starts a comment only after whitespace.
       joinedLine.append(isComment ? " " : "").append(line);
       addUnlessEmpty(lines, startLine, joinedLine.toString(), environment);
       joinedLine.setLength(0);
@@ -48,7 +49,7 @@ record LogicalRequirementsLine(int number, String rawText, String expandedText) 
       String joinedLine,
       Map<String, String> environment) {
     String rawText =
-        PythonWhitespace.strip(
+        PythonStringMethods.strip(
             joinedLine.contains("#")
                 ? COMMENT_PATTERN.matcher(joinedLine).replaceFirst("")
                 : joinedLine);
@@ -67,7 +68,7 @@ record LogicalRequirementsLine(int number, String rawText, String expandedText) 
   /// unexpanded.
   private static String expandVariable(MatchResult variable, Map<String, String> environment) {
     String value =
-        SecretEnvironmentVariables.getUnlessSecret(environment, variable.group(1)).orElse("");
+        SecretEnvironmentVariableFilter.getUnlessSecret(environment, variable.group(1)).orElse("");
     return Matcher.quoteReplacement(value.isEmpty() ? variable.group() : value);
   }
 }

@@ -25,8 +25,10 @@ public sealed interface Marker {
     return evaluate(environment, Map.of());
   }
 
-  /// Like [#evaluate(Map)], but also supports variables that hold a set of names, as in `"dev" in
-  /// dependency_groups`. In `uv.lock`, `extra` is such a set too.
+  /// Evaluates a marker that may test set membership, such as `"dev" in dependency_groups`.
+  ///
+  /// @param setVariables the variables whose value is a set. For markers from `uv.lock`, these
+  ///   include the variable `extra`
   boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables);
 
   /// Returns true if the marker uses `<`, `<=`, `>` or `>=` with a malformed version, as in
@@ -145,8 +147,8 @@ public sealed interface Marker {
       return applyOperator(rightValue.contains(leftValue), leftValue.equals(rightValue));
     }
 
-    /// Applies the operator to values that are not versions. These have no order, so `<=` and `>=`
-    /// test equality, and `<` and `>` are always false.
+    /// Evaluates this comparison for plain strings, as opposed to versions. Markers define no order
+    /// for plain strings. So `<=` and `>=` mean `==`, while `<` and `>` are always false.
     private boolean applyOperator(boolean contained, boolean equal) {
       return switch (operator) {
         case "in" -> contained;

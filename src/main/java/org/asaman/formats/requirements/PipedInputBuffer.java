@@ -32,11 +32,11 @@ public final class PipedInputBuffer {
         || (path.isAbsolute() && path.getNameCount() == 2 && path.endsWith("dev/stdin"));
   }
 
-  /// Reads a pipe into memory, and returns the path to pass to [#capturedText]. If `path` is not a
-  /// pipe, returns it unchanged.
+  /// Reads a pipe into memory, and returns the path under which [#capturedText] finds the content.
+  /// If `path` is not a pipe, returns it unchanged.
   ///
-  /// For stdin and `/dev/fd/N`, returns a made-up path in the working directory. asaman then looks
-  /// for its settings there, rather than in `/dev`.
+  /// asaman looks for settings next to each input file, and should not look in `/dev`. So for stdin
+  /// and `/dev/fd/N`, the returned path is a placeholder in the working directory.
   public static Path capture(Path path, InputStream standardInput) {
     if (!isPipe(path)) {
       return path;

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 
 /// A project name, normalized per PEP 503: lower case, with each run of `-`, `_` and `.` replaced
 /// by one `-`.
@@ -12,7 +12,8 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
   private static final Pattern NAME_PATTERN =
       Pattern.compile("[a-z0-9]|[a-z0-9][a-z0-9._-]*[a-z0-9]", Pattern.CASE_INSENSITIVE);
 
-  /// No valid project exceeds this length, because its name must fit into a file name.
+  /// A generous limit on the length of a project name. Real names are much shorter, because they
+  /// must fit into a wheel's file name.
   private static final int MAX_LENGTH = 1000;
 
   private static final int MAX_DISPLAY_LENGTH = 200;
@@ -22,7 +23,7 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
     if (value.length() > MAX_LENGTH || !NAME_PATTERN.matcher(value).matches()) {
       throw new IllegalArgumentException(
           "'"
-              + PrintableText.truncate(value, MAX_DISPLAY_LENGTH)
+              + DisplayTextSanitizer.truncate(value, MAX_DISPLAY_LENGTH)
               + "' is not a project name (PEP 508)");
     }
     value = normalize(value);

@@ -18,7 +18,7 @@ public record RequirementLine(
     List<Hash> hashes,
     Map<String, List<String>> configSettings,
     List<LockedFile> files,
-    Optional<PackageIndexReference> index) {
+    Optional<LockedPackageIndex> index) {
   public RequirementLine(
       LineLocation origin,
       RequirementTarget target,
@@ -48,8 +48,8 @@ public record RequirementLine(
         reason -> origin.error(reason, ""));
   }
 
-  /// Returns true if the requirement is missing a hash. Always false for Git commits and folders,
-  /// which cannot have one.
+  /// Returns true if the requirement should have a hash but has none. Git URLs and unbuildable
+  /// requirements, such as local folders, need no hash.
   public boolean lacksHash() {
     return hashes.isEmpty()
         && !(target instanceof RequirementTarget.Unbuildable
@@ -78,8 +78,8 @@ public record RequirementLine(
             : files.stream().anyMatch(file -> ArchiveFileExtensions.isSdist(file.name())));
   }
 
-  /// Returns true if the requirement offers no sdist: it points directly to a wheel, or its lock
-  /// entry lists only wheels.
+  /// Returns true if this requirement is the URL or path of a wheel, or if the application's lock
+  /// file lists only wheels for it.
   public boolean listsOnlyWheels() {
     return target.fileName().filter(ArchiveFileExtensions::isWheel).isPresent()
         || (!files.isEmpty()
@@ -97,9 +97,10 @@ public record RequirementLine(
             .toList();
   }
 
-  /// Returns the allowed hashes of the named file. A lock file such as `uv.lock` has hashes per
-  /// file name, so an unlisted file has none. In a requirements file, the same hashes apply to
-  /// every file.
+  /// Returns the allowed hashes for the wheel or sdist with this name.
+  ///
+  /// If this requirement comes from a lock file such as `uv.lock`, returns only the hashes listed
+  /// for that name, if any. If it comes from `requirements.txt`, returns all its `--hash` values.
   public List<Hash> hashesOf(String fileName) {
     return files.isEmpty()
         ? hashes

@@ -19,7 +19,7 @@ public sealed interface RequirementTarget {
 
   Optional<Marker> marker();
 
-  /// Returns true unless the requirement excludes this version.
+  /// Returns true if the requirement accepts this version. By default, any version is accepted.
   default boolean allows(Version version) {
     return true;
   }
@@ -88,8 +88,7 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// A Git commit to build. Commands that only verify wheels use [NonIndexDependency] for Git
-  /// dependencies instead.
+  /// A Git dependency that asaman will build from a pinned commit.
   record Git(
       ProjectName project, Optional<Version> version, Optional<Marker> marker, GitSource source)
       implements RequirementTarget {
@@ -138,11 +137,11 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// The project that the user is developing, or a member of its workspace. Only `asaman sync`
-  /// installs such projects.
+  /// The user's own project, or a member of its workspace. `asaman sync` is the only command that
+  /// installs it.
   ///
-  /// @param folder the folder to install from; empty if only the project's dependencies are
-  ///   installed
+  /// @param folder the project's folder; empty if the project itself should not be installed, only
+  ///   its dependencies
   record WorkspaceProject(
       Optional<ProjectName> name, Optional<Marker> marker, Optional<LocalProjectFolder> folder)
       implements Unbuildable {

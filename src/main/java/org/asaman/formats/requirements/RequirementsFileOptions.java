@@ -8,13 +8,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The effective global options of a requirements file. Later lines override earlier ones, as in
-/// pip.
+/// The options that apply to a whole requirements file, such as `--index-url`. Later lines override
+/// earlier ones, as in pip.
 ///
-/// @param indexUrl overrides the configured index, if present
-/// @param extraIndexUrls the indexes to query after the main one
-/// @param findLinks the `--find-links` folders, files and URLs
-/// @param prereleases the pre-release mode for each normalized project name, or for `:all:`
+/// @param prereleases whether pre-releases are allowed, by normalized project name. The key `:all:`
+///   applies to every project
 public record RequirementsFileOptions(
     Optional<String> indexUrl,
     List<String> extraIndexUrls,
@@ -76,11 +74,10 @@ public record RequirementsFileOptions(
         .toList();
   }
 
-  /// Applies the value of an option such as `--no-binary a,b`, setting `mode` for each listed
-  /// project.
+  /// Adds the comma-separated project names of an option such as `--no-binary a,b` to
+  /// `modeByProject`.
   ///
-  /// As in pip, `:all:` replaces all earlier entries, and `:none:` undoes earlier uses of the same
-  /// option.
+  /// As in pip, `:all:` stands for every project, and `:none:` undoes earlier uses of the option.
   private static <T> void applyProjectList(Map<String, T> modeByProject, String names, T mode) {
     for (String name : names.split(",", -1)) {
       switch (name) {
@@ -99,11 +96,10 @@ public record RequirementsFileOptions(
         name.value(), prereleases.getOrDefault(ALL_PROJECTS, PrereleaseMode.IF_NEEDED));
   }
 
-  /// Returns a predicate that is true for a normalized project name if `--no-binary` forbids its
-  /// wheels.
+  /// Returns a predicate that tests whether `--no-binary` applies to a normalized project name.
   ///
-  /// If `--only-binary` names the project too, pip obeys the later option, but uv obeys
-  /// `--only-binary`. The predicate is true only if both tools would refuse the wheels.
+  /// pip and uv resolve conflicts between `--no-binary` and `--only-binary` differently. The
+  /// predicate is true only if `--no-binary` wins in both tools.
   public static Predicate<String> noBinary(List<PipOptionLine> lines) {
     List<String> onlyBinaryNames =
         optionValues(lines, PipOption.ONLY_BINARY).stream()

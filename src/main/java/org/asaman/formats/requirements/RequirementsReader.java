@@ -24,19 +24,20 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// Parses requirements files as pip does, and reports all invalid lines at once.
+/// Parses pip requirements files, and reports all invalid lines at once.
 ///
-/// It is deliberately stricter than pip, and rejects:
+/// Unlike pip, it rejects:
 ///
-/// - Editables and folders outside the user's workspace, which cannot be built reproducibly.
-/// - VCS URLs without a commit hash, and subdirectories of archives.
+/// - Folders outside the user's workspace, editable or not. They cannot be built reproducibly.
+/// - VCS URLs without a commit hash.
+/// - Archive URLs with `#subdirectory=`.
 /// - `-r` or `-c` with an HTTP URL, whose content can change.
-/// - Hashes of the wrong length, and weak hashes in a URL fragment.
-/// - Invalid UTF-8 without a declared encoding, which pip decodes using the locale.
+/// - Hashes of the wrong length, and weak URL hashes such as `#md5=`.
+/// - Files that are not UTF-8 and declare no encoding. pip would decode them using the locale.
 /// - Constraints with extras or a URL.
-/// - Misplaced arguments that pip silently ignores, such as `--hash` on a line of its own.
+/// - Misplaced options that pip ignores, such as `--hash` on a line of its own.
 ///
-/// @param workingFolder the base for relative archive paths
+/// @param workingFolder the folder against which relative archive paths are resolved
 /// @param forInstall true if the packages will be installed rather than built. All folders and VCS
 ///   URLs are then allowed
 /// @param localProjectResolver recognizes the user's own projects, such as `-e .`
@@ -164,9 +165,9 @@ public record RequirementsReader(
 
     /// Records an invalid line. Normally this causes the whole requirements file to be rejected.
     ///
-    /// If `forInstall` is true, a bad requirement only becomes a [RequirementTarget.Invalid], so
-    /// that the other requirements can still be verified. A bad option or constraint is always
-    /// fatal, because it can affect every line.
+    /// Reading for `asaman verify` (the `forInstall` field) is more lenient. A bad requirement is
+    /// then kept and marked as invalid, so that the others can still be verified. A bad option or
+    /// constraint is always fatal, because it can affect every requirement.
     private void recordInvalidLine(
         LogicalRequirementsLine line, LineLocation origin, Problem problem, boolean isConstraint) {
       if (!forInstall || isConstraint || line.expandedText().matches("-(?!e|-editable).*")) {
@@ -187,7 +188,8 @@ public record RequirementsReader(
     /// Parses a requirement that is a URL or path, such as `-e .`. Returns empty for other
     /// requirements.
     ///
-    /// If `forInstall` is false, also returns empty for locations outside the user's workspace.
+    /// When reading requirements for a build rather than an install, recognizes only the projects
+    /// in the user's workspace.
     private Optional<RequirementTarget> parseDirectReference(String text, boolean editable) {
       return UrlOrPathRequirement.parse(text, editable)
           .flatMap(reference ->
@@ -203,7 +205,7 @@ public record RequirementsReader(
     private void parseLine(
         LogicalRequirementsLine line, LineLocation origin, Path file, boolean isConstraint) {
       int optionsStart = findOptionsStart(line.expandedText());
-      String requirement = PythonWhitespace.strip(line.expandedText().substring(0, optionsStart));
+      String requirement = PythonStringMethods.strip(line.expandedText().substring(0, optionsStart));
       // Split off the marker that uv may write after an editable, as in `-e ./foo ; os_name ==
       // "nt"`.
       String[] parts =
@@ -251,8 +253,8 @@ public record RequirementsReader(
             options.stream().filter(occurrence -> occurrence.option().isPerRequirement()),
             origin,
             "stands on a line without a requirement");
-        // uv ignores `--no-binary` in a constraints file. Do the same when predicting what will be
-        // installed.
+        // When reading requirements for an install, ignore `--no-binary` in constraints files, as
+        // uv does.
         Predicate<PipOption.Occurrence> isEffective =
             occurrence ->
                 !isConstraint
@@ -278,7 +280,7 @@ public record RequirementsReader(
           "must stand on a line of its own");
       List<Hash> hashes = new ArrayList<>();
       RequirementTarget target =
-          new RequirementTargetParser(workingFolder, origin, hashes).parse(text);
+          new PipRequirementParser(workingFolder, origin, hashes).parse(text);
       Map<String, List<String>> settings = new LinkedHashMap<>();
       for (PipOption.Occurrence occurrence : options) {
         if (occurrence.option() == PipOption.HASH) {
@@ -377,8 +379,8 @@ public record RequirementsReader(
     return RequirementsFileDecoder.decode(content);
   }
 
-  /// Returns true if the file is probably TOML, JSON or another format, because most of its lines
-  /// failed to parse. One or two bad lines are usually treated as typos instead.
+  /// Returns true if so many lines failed to parse that this is probably not a requirements file at
+  /// all. It might be TOML or JSON, for example.
   private static boolean looksLikeOtherFormat(
       List<LogicalRequirementsLine> lines, int unrecognizedCount) {
     return unrecognizedCount * 2 > lines.size()

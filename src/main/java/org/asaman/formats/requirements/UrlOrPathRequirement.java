@@ -78,7 +78,7 @@ public record UrlOrPathRequirement(
     }
   }
 
-  /// Returns this requirement as a dependency with a project name. A missing name is inferred from
+  /// Converts this requirement to a dependency. If the user gave no project name, infers it from
   /// the URL or path: `foo-1.0.tar.gz` gives `foo`.
   public RequirementTarget.NonIndexDependency toDependency() {
     String path = location.replaceFirst("^[^/]*//[^/]*", "").replaceFirst("\\?.*", "");

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.jspecify.annotations.Nullable;
 
 /// A version that is parsed, ordered and formatted according to PEP 440.
@@ -40,7 +40,7 @@ public record Version(
                   + "(?<post>-(?<postN>[0-9]+)|[._-]?(?:post|rev|r)[._-]?(?<postM>[0-9]+)?)?"
                   + "(?<dev>[._-]?dev[._-]?(?<devN>[0-9]+)?)?"
                   + "(?:\\+(?<local>[a-z0-9]+(?:[._-][a-z0-9]+)*+))?S*")
-              .replace("S*", "[" + PythonWhitespace.WHITESPACE_CHARS + "]*"),
+              .replace("S*", "[" + PythonStringMethods.WHITESPACE_CHARS + "]*"),
           Pattern.CASE_INSENSITIVE);
   private static final Pattern DIGITS_PATTERN = Pattern.compile("[0-9]+");
 
@@ -76,7 +76,7 @@ public record Version(
         .orElseThrow(() ->
             new IllegalArgumentException(
                 "'"
-                    + PrintableText.truncate(text, MAX_DISPLAY_LENGTH)
+                    + DisplayTextSanitizer.truncate(text, MAX_DISPLAY_LENGTH)
                     + "' is not a version (PEP 440)"));
   }
 

@@ -48,14 +48,14 @@ public record VersionSpecifier(Operator operator, String version) {
                   + "(?:\\.\\*|%P(?:\\+[a-z0-9]+(?:[-_.][a-z0-9]+)*+)?)?"
                   + "|~=%S*%E[0-9]+(?:\\.[0-9]+)++%P"
                   + "|(?:<=|>=|<|>)%S*%E[0-9]+(?:\\.[0-9]+)*+%P")
-              .replace("[^;)%S]", "[^;)" + PythonWhitespace.WHITESPACE_CHARS + "]")
-              .replace("%S", "[" + PythonWhitespace.WHITESPACE_CHARS + "]")
+              .replace("[^;)%S]", "[^;)" + PythonStringMethods.WHITESPACE_CHARS + "]")
+              .replace("%S", "[" + PythonStringMethods.WHITESPACE_CHARS + "]")
               .replace("%E", "v?(?:[0-9]+!)?")
               .replace("%P", PRE_POST_DEV_REGEX),
           Pattern.CASE_INSENSITIVE);
 
   public static VersionSpecifier parse(String text) {
-    String spec = PythonWhitespace.strip(text);
+    String spec = PythonStringMethods.strip(text);
     Matcher matcher = PATTERN.matcher(spec);
     if (!matcher.matches()) {
       boolean hasSingleEquals = spec.startsWith("=") && !spec.startsWith("==");
@@ -66,7 +66,7 @@ public record VersionSpecifier(Operator operator, String version) {
     Operator operator = Operator.parsePrefix(spec);
     VersionSpecifier specifier =
         new VersionSpecifier(
-            operator, PythonWhitespace.strip(spec.substring(operator.symbol.length())));
+            operator, PythonStringMethods.strip(spec.substring(operator.symbol.length())));
     if (operator != Operator.ARBITRARY) {
       Version.parse(specifier.versionWithoutWildcard());
     }
@@ -78,8 +78,8 @@ public record VersionSpecifier(Operator operator, String version) {
     return operator != Operator.ARBITRARY && version.endsWith(".*");
   }
 
-  /// Returns the version of an exact `==` or `===` clause. An `==` clause may still match local
-  /// versions such as `1.0+cpu`.
+  /// Returns `1.0` for `==1.0` or `===1.0`, and empty for a range or wildcard. Note that `==1.0`
+  /// also matches `1.0+cpu`.
   Optional<Version> pinnedVersion() {
     return switch (operator) {
       case EQUAL, ARBITRARY -> Version.tryParse(version);

@@ -34,7 +34,7 @@ public record VersionSpecifierSet(List<VersionSpecifier> clauses) {
   public static VersionSpecifierSet parse(String text) {
     return new VersionSpecifierSet(
         Arrays.stream(text.split(","))
-            .map(PythonWhitespace::strip)
+            .map(PythonStringMethods::strip)
             .filter(Predicate.not(String::isEmpty))
             .map(VersionSpecifier::parse)
             .toList());
@@ -68,9 +68,10 @@ public record VersionSpecifierSet(List<VersionSpecifier> clauses) {
     return selectNewestString(candidates, prereleaseMode).map(Version::parse);
   }
 
-  /// Like [#selectNewest], but takes version strings and returns the newest as it was written.
+  /// Returns the newest candidate that satisfies these specifiers, in its original spelling.
   ///
-  /// @throws IllegalArgumentException if `===` matches a string that is not a valid version
+  /// @throws IllegalArgumentException if a matching candidate is not a valid version, as when `foo`
+  ///   matches `===foo`
   public Optional<String> selectNewestString(
       List<String> candidates, PrereleaseMode prereleaseMode) {
     List<String> matches = candidates.stream().filter(this::contains).toList();

@@ -68,9 +68,10 @@ public record SbomComponent(
     return new SbomComponent(name, version, purl, cpes, newLicenses, hashes, shipped);
   }
 
-  /// Returns a copy that is named as in security advisories, such as `postgresql` for `libpq`. If
-  /// the version is known, also adds the product IDs (CPEs) for vulnerability scanners.
-  public SbomComponent withUpstream(NativeLibraryProject project) {
+  /// Returns a copy with the upstream project's name, which security advisories use. For example,
+  /// `libpq` becomes `postgresql`. If the version is known, also adds CPE identifiers for
+  /// vulnerability scanners.
+  public SbomComponent withUpstream(KnownNativeLibrary project) {
     // Convert the conda version to the upstream one: drop an epoch such as `1!`, and turn `_` back
     // into `-`.
     String upstreamVersion = version.replaceFirst("^\\d+!", "").replace('_', '-');

@@ -17,7 +17,7 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -51,7 +51,7 @@ public record WheelSbom(
         }
       }
     } catch (IOException | AsamanException _) {
-      // Ignore a corrupt wheel here. The error is reported when the wheel's other files are read.
+      // The wheel is corrupt. Leave the error report to the code that reads the rest of the wheel.
     }
     return sbom;
   }
@@ -139,6 +139,6 @@ public record WheelSbom(
 
   private static String sanitizedString(JsonNode node) {
     String text = node.stringValue("");
-    return text.length() <= MAX_STRING_LENGTH ? PrintableText.escape(text) : "";
+    return text.length() <= MAX_STRING_LENGTH ? DisplayTextSanitizer.escape(text) : "";
   }
 }

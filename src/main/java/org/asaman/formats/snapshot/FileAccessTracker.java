@@ -15,11 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Records which files a command reads, so that the next run can be skipped if none has changed.
-/// Also caches parsed files, so that each is parsed once per command.
+/// Records which files a command reads. If none of those files changes, asaman can skip the command
+/// next time.
 ///
-/// Only the thread that calls [#run] uses the cache. To record the reads of other threads too, use
-/// [#runWithChildThreads].
+/// [#run] records only the reads of the calling thread. [#runWithChildThreads] also records the
+/// reads of child threads.
+///
+/// This class also caches parsed files while the command runs. Child threads never use that cache.
 public final class FileAccessTracker {
   private static final ScopedValue<FileAccessTracker> CURRENT = ScopedValue.newInstance();
   private static final InheritableThreadLocal<FileAccessTracker> INHERITED =
@@ -42,16 +44,17 @@ public final class FileAccessTracker {
 
   private FileAccessTracker() {}
 
-  /// Runs a command while recording and caching the files that it reads. Nested calls share one
-  /// tracker.
+  /// Calls `command`, and records which files it reads. Those files are cached for the duration of
+  /// the call. A nested call to this method reuses the outer call's tracker.
   public static <T, X extends Throwable> T run(ScopedValue.CallableOp<T, X> command) throws X {
     return CURRENT.isBound()
         ? command.call()
         : ScopedValue.where(CURRENT, new FileAccessTracker()).call(command);
   }
 
-  /// Like [#run], but also tracks the reads of threads that the command starts. Do not use it for a
-  /// server, whose list of tracked files would grow without bound.
+  /// Runs `command` and records which files it reads, including reads by its child threads.
+  ///
+  /// Do not use this for a long-running server, because the list of files would grow forever.
   public static <T, X extends Throwable> T runWithChildThreads(ScopedValue.CallableOp<T, X> command)
       throws X {
     return run(() -> {
@@ -101,8 +104,8 @@ public final class FileAccessTracker {
         });
   }
 
-  /// Records that the command depends on a file, and returns the path. Also call it for a missing
-  /// file whose creation would change the result.
+  /// Records a file as an input of the current asaman command, so that the next run can detect a
+  /// change. Track missing files too, as they may be created later. Returns the given path.
   public static Path track(Path file) {
     FileAccessTracker tracker = current();
     if (tracker != null) {
@@ -114,7 +117,7 @@ public final class FileAccessTracker {
   /// Records that the command depends on a path's existence and file type, but not on its content.
   /// Returns the path.
   public static Path trackType(Path path) {
-    recordQuery(new FileSystemQuery.FileType(path.toAbsolutePath()));
+    recordQuery(new FileChangeProbe.FileType(path.toAbsolutePath()));
     return path;
   }
 
@@ -136,25 +139,25 @@ public final class FileAccessTracker {
   /// Records which files in a folder match a glob, so that the next run can detect added or removed
   /// files. Returns `folder`.
   public static Path trackListing(Path folder, String glob) {
-    recordQuery(new FileSystemQuery.Listing(folder.toAbsolutePath(), glob));
+    recordQuery(new FileChangeProbe.Listing(folder.toAbsolutePath(), glob));
     return folder;
   }
 
-  private static void recordQuery(FileSystemQuery query) {
+  private static void recordQuery(FileChangeProbe query) {
     FileAccessTracker tracker = current();
     if (tracker != null) {
       tracker.queryResults.computeIfAbsent(query.serialize(), _ -> query.execute());
     }
   }
 
-  /// Calls `visitor` for each file type check and folder listing that this command has made. Passes
-  /// the result that the command first saw.
-  public static void forEachQuery(BiConsumer<FileSystemQuery, SortedMap<Path, String>> visitor) {
+  /// Visits each file system query that the current command has made, such as a folder listing,
+  /// with its result. If a query was repeated, the visitor gets the first result.
+  public static void forEachQuery(BiConsumer<FileChangeProbe, SortedMap<Path, String>> visitor) {
     CURRENT
         .get()
         .queryResults
         .forEach((serializedQuery, result) ->
-            visitor.accept(FileSystemQuery.parse(serializedQuery), result));
+            visitor.accept(FileChangeProbe.parse(serializedQuery), result));
   }
 
   /// Returns every file that this command has read or looked for.

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.jspecify.annotations.Nullable;
 
-/// A map of environment variables that records which ones a command reads, on any thread. The next
-/// run can be skipped only if those variables are unchanged.
+/// A thread-safe map of environment variables that records which variables are read. asaman reuses
+/// a command's cached result only if those variables are unchanged.
 ///
-/// Iteration is not recorded, and is only for passing all variables to a child process. To search
-/// the variables, use [#matching].
+/// Iterating over the map records nothing, so iterate only to pass the variables to a child
+/// process. To search for variables, use [#matching].
 public final class TrackedEnvironmentVariables extends AbstractMap<String, String> {
   private final Map<String, String> variables;
   private final Set<String> accessedNames;
@@ -38,7 +38,8 @@ public final class TrackedEnvironmentVariables extends AbstractMap<String, Strin
             variables, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
   }
 
-  /// Returns a copy with one variable set. Reads from the copy are also recorded in this instance.
+  /// Returns a copy with one variable set. The copy and the original share one record of which
+  /// variables were read.
   public TrackedEnvironmentVariables with(String name, String value) {
     Map<String, String> copy = new HashMap<>(variables);
     copy.put(name, value);
@@ -70,8 +71,10 @@ public final class TrackedEnvironmentVariables extends AbstractMap<String, Strin
         .collect(Collectors.joining("|"));
   }
 
-  /// Hashes the environment variables whose names match `pattern`, without marking them as read.
-  /// The hash lets the next run detect changes without storing secret values.
+  /// Hashes the environment variables whose names match `pattern`, so that the next run can detect
+  /// changed values. The values themselves cannot be saved, because they may be secret.
+  ///
+  /// This call does not add to the list of accessed variables.
   public Digest digest(String pattern) {
     StringBuilder text = new StringBuilder();
     filterByName(pattern)

@@ -19,8 +19,8 @@ import org.tomlj.internal.antlr.v4.runtime.Token;
 ///
 /// Also strips a byte order mark, which uv accepts but tomlj rejects.
 final class TomlCommentCollapser {
-  /// When a long comment block is shortened, this many lines are kept at its start. The count
-  /// includes the TOML line just above the block.
+  /// The lines to keep when shortening a long comment block: the line before the block, plus the
+  /// block's first three lines.
   private static final int LEADING_LINES_TO_KEEP = 4;
 
   private static final Pattern COMMENT_OR_BLANK_PATTERN =
@@ -34,8 +34,8 @@ final class TomlCommentCollapser {
 
   private final List<String> originals = new ArrayList<>();
 
-  /// Maps a line number in the collapsed text to the number of lines removed above it. Has one
-  /// entry per collapsed block.
+  /// Translates line numbers back to the original file. For each shortened comment block, maps the
+  /// number of the next line in `text` to the total number of lines removed so far.
   private final NavigableMap<Integer, Integer> lineOffsets = new TreeMap<>(Map.of(0, 0));
 
   private final String byteOrderMark;
@@ -55,8 +55,8 @@ final class TomlCommentCollapser {
     return new TomlCommentCollapser(text, /* replaceAllComments= */ false);
   }
 
-  /// Replaces every comment with a placeholder, not only long blocks. This protects comments during
-  /// an edit, because tomlj changes the spacing of comments that it moves.
+  /// Replaces every comment with a placeholder, so that it can be restored unchanged after an edit.
+  /// The tomlj library would otherwise change the spacing of comments.
   static TomlCommentCollapser forEditing(String text) {
     return new TomlCommentCollapser(text, /* replaceAllComments= */ true);
   }
@@ -141,8 +141,8 @@ final class TomlCommentCollapser {
     return mode == TomlLexer.MLBasicStringMode || mode == TomlLexer.MLLiteralStringMode;
   }
 
-  /// Returns the lexer mode at the start of `line`. This advances the lexer, so call it with
-  /// increasing line numbers.
+  /// Advances the lexer to the given line and returns its mode, such as "inside a multi-line
+  /// string". The lexer cannot go back, so pass increasing line numbers.
   static int lexerModeAt(TomlLexer lexer, int line) {
     while (lexer.getLine() < line && !lexer._hitEOF) {
       lexer.nextToken();

@@ -32,8 +32,8 @@ import org.tomlj.internal.TomlLexer;
 public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   private static final Pattern LEADING_COMMA_PATTERN = Pattern.compile("\n[ \t]*,");
 
-  /// A change that extends an array or table instead of replacing it, and adds a comment above the
-  /// key.
+  /// An edit that adds entries to a TOML array or table. Its comment is written on the line above
+  /// that array or table.
   public sealed interface Change {
     String comment();
 
@@ -108,7 +108,8 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
             text,
             root -> {
               if (root.isArray(keyPath) && LEADING_COMMA_PATTERN.matcher(text).find()) {
-                // Reformat the array, because tomlj can duplicate a comma at the start of a line.
+                // Work around a bug in the tomlj library: editing an array can duplicate a comma
+                // that starts a line. Reformatting the array first avoids this.
                 root.getOrCreateArray(keyPath).reformat(TomlWriteOptions.Keep.NOTATION);
               }
               switch (value) {
@@ -142,7 +143,8 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
       try {
         return rewrite(editedText, root -> addComment(root, commentPath, commentLines, collapser));
       } catch (IllegalArgumentException _) {
-        // An inline table cannot contain comments, so retry with the parent key.
+        // The key is in an inline table, where comments are not allowed. Try to put the comment on
+        // the parent key instead.
       }
     }
     return rewrite(editedText, root -> addComment(root, commentPath, commentLines, collapser));

@@ -63,8 +63,8 @@ public final class TomlTableReader {
   private static final Pattern LINE_NUMBER_PATTERN =
       Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
 
-  /// The tomlj parser is very slow on long documents with a syntax error. Documents of at least
-  /// this length are therefore cut off after their first error.
+  /// The tomlj parser recovers very slowly from syntax errors. Documents with at least this many
+  /// characters are therefore pre-scanned, and cut off shortly after the first error.
   private static final int MIN_LENGTH_TO_TRUNCATE = 8000;
 
   private final String file;
@@ -112,7 +112,7 @@ public final class TomlTableReader {
     }
   }
 
-  /// Like [#read], but adds no advice to error messages.
+  /// Parses a TOML settings file of at most `maxBytes`, and returns its root table.
   public static TomlTableReader readSettings(Path file, long maxBytes) {
     return read(file, maxBytes, "");
   }
@@ -122,8 +122,8 @@ public final class TomlTableReader {
     return parse(file, text, hint, TomlTableReader::truncateAfterSyntaxError);
   }
 
-  /// Parses a large generated file such as `uv.lock`. Compared with [#parse], this is faster on
-  /// valid TOML, but can be very slow if there is a syntax error.
+  /// Parses a large generated file such as `uv.lock`. To save time, this skips the preliminary
+  /// syntax check that [#parse] does. As a result, a malformed file can take very long to fail.
   public static TomlTableReader parseLock(String file, String text, String hint) {
     return parse(file, text, hint, UnaryOperator.identity());
   }
@@ -147,8 +147,8 @@ public final class TomlTableReader {
     return root;
   }
 
-  /// Cuts off the text shortly after its first syntax error, if any. tomlj still reports that
-  /// error, but does not spend quadratic time on error recovery in the rest.
+  /// Truncates the text shortly after its first syntax error, if any. Otherwise the TOML parser
+  /// would try to recover from the error, which takes quadratic time.
   private static String truncateAfterSyntaxError(String text) {
     if (text.length() < MIN_LENGTH_TO_TRUNCATE) {
       return text;

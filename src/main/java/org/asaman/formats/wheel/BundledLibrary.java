@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 /// @param project `demo` in this example
 /// @param stem `libssl` in this example
 public record BundledLibrary(String project, String stem) {
-  /// Matches a library name with auditwheel's hash, such as `libssl-1a2b3c4d.so.3`. The hash
-  /// repeats if the library was copied from another wheel.
+  /// Matches a library name to which auditwheel added a hash, such as `libssl-1a2b3c4d.so.3`. A
+  /// library that was bundled more than once has several hashes.
   ///
-  /// Two unsafe forms do not match: Python files such as `.so.py` or `.so.pth`, and names with a
-  /// `$`, which the dynamic loader would expand.
+  /// For safety, Python files such as `*.so.py` and `*.so.pth` do not match. Neither do names with
+  /// `$`, which the dynamic loader treats as the start of a variable.
   private static final String FILE_NAME_REGEX =
       "([^/$]{1,200}?)(?:-[0-9a-f]{8}){1,3}((?:\\.[^/$]{0,50})?\\.so(?:\\.[\\w.+-]{0,50}\\d[a-z]{0,3})?)";
 

@@ -29,7 +29,7 @@ import org.asaman.formats.problem.AsamanException;
 /// SBOM files in the wheel are normalized too, because they contain build times and paths.
 ///
 /// @param changes the differences from the original wheel; empty if both are byte-identical
-public record CanonicalWheel(Path file, Digest digest, List<WheelRepackChange> changes) {
+public record CanonicalWheel(Path file, Digest digest, List<WheelNormalizationNote> changes) {
 
   /// Repacks a wheel deterministically into `folder`, under the same file name. The new file
   /// appears atomically, and only the current user can read it.
@@ -69,7 +69,7 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelRepackChange> c
         CanonicalZipWriter.write(
             tempFile, createZipItems(wheel, replacements, recordContent), epochSecond);
         Digest digest = Digest.ofFile(tempFile);
-        List<WheelRepackChange> changes =
+        List<WheelNormalizationNote> changes =
             WheelRepackDiff.between(wheel, tempFile, sboms, recordContent);
         Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         return new CanonicalWheel(file, digest, changes);
@@ -108,10 +108,10 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelRepackChange> c
     return items;
   }
 
-  /// Checks whether [#write] would reproduce this wheel byte for byte. If so, returns the timestamp
-  /// to pass to it, in epoch seconds.
+  /// Returns the wheel's timestamp in epoch seconds if the wheel is already canonical, and empty
+  /// otherwise. A wheel is canonical if repacking it with [#write] changes no bytes.
   ///
-  /// @param scratchFolder receives a repacked copy of the wheel for comparison
+  /// @param scratchFolder a temporary folder for the repacked copy
   public static Optional<Long> findCanonicalTimestamp(Path file, Path scratchFolder) {
     try {
       long zipTimestamp;
@@ -123,8 +123,8 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelRepackChange> c
         zipTimestamp = members.getFirst().modifiedTime().toEpochSecond(ZoneOffset.UTC);
       }
       try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-        // ZIP rounds the build's timestamp down to an even second, but an SBOM in the wheel stores
-        // it exactly. So try both the even second and the following odd second.
+        // ZIP rounds timestamps down to an even second, so the original timestamp may be one second
+        // later. Try both values against the wheel's SBOMs, which store the exact timestamp.
         for (long timestamp : List.of(zipTimestamp, zipTimestamp + 1)) {
           if (CanonicalSbom.canonicalizeAll(wheel, timestamp).entrySet().stream()
               .allMatch(sbom ->
@@ -137,12 +137,13 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelRepackChange> c
         return Optional.empty();
       }
     } catch (AsamanException | IOException _) {
-      return Optional.empty(); // An invalid wheel cannot be canonical.
+      // asaman only writes valid wheels, so it did not write this one.
+      return Optional.empty();
     }
   }
 
-  /// Returns true if the ZIP headers look like those from [#write]. This quick check rules out most
-  /// other wheels without recompressing them.
+  /// Returns true if [#write] could have produced these ZIP headers. This is a cheap first check,
+  /// as a full comparison requires recompressing the wheel.
   private static boolean looksCanonical(List<ZipMember> members) {
     return members.stream()
         .allMatch(member ->

@@ -16,25 +16,25 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// The fields of METADATA or PKG-INFO that decide what gets installed, such as `Requires-Dist`.
 ///
-/// The values are normalized, but installers see the original spelling. So two files with equal
-/// values may still install differently.
+/// Two equal instances may still install differently, because this class normalizes the values
+/// while installers read the original text.
 ///
-/// pip and uv disagree on how to parse malformed headers. A malformed file can therefore have
-/// several interpretations, which are listed strictest first.
+/// @param interpretations the possible ways to parse the file, strictest first. A malformed file
+///   can have several, because pip and uv parse it differently
 public record CoreMetadata(List<Interpretation> interpretations) {
   /// Matches one line of printable ASCII without backslashes. Other values are ambiguous: for
   /// example, pip decodes the escape `\x33` and uv does not.
   private static final Pattern PLAIN_VALUE_PATTERN = Pattern.compile("[ -\\[\\]-~]*");
 
-  /// Marks a metadata value that pip and uv may read differently. Marked values are compared as
-  /// plain text, and are never parsed or normalized.
+  /// The prefix that asaman adds to a metadata value if pip and uv may read it differently. Such a
+  /// value is never parsed or normalized, so it matches only identical text.
   private static final String AMBIGUOUS_PREFIX = "(in an unusual form)";
 
-  /// The metadata fields as one installer might read them. pip and uv can read a malformed file
-  /// differently.
+  /// One possible reading of a metadata file. A malformed file can have several, because pip and uv
+  /// parse it differently.
   ///
-  /// @param extras the `Provides-Extra` values that appear in a `Requires-Dist` marker. They matter
-  ///   because pip ignores undeclared extras
+  /// @param extras the extras that are both declared in `Provides-Extra` and used in
+  ///   `Requires-Dist`. pip ignores undeclared extras
   public record Interpretation(
       Set<String> names,
       Set<String> requirements,

@@ -23,8 +23,8 @@ final class CpuSpecificCodeDetector {
 
   private static final int MAX_PRODUCER_LENGTH = 8192;
 
-  /// GCC's default `-march` values. They name no specific CPU, so they are skipped when choosing
-  /// the flag to report.
+  /// GCC's generic default values for `-march`. [#detect] skips them, because it looks for a flag
+  /// that names a specific CPU.
   private static final Set<String> BASELINE_FLAGS = Set.of("-march=x86-64", "-march=armv8-a");
 
   private static final String CACHE_SIZE_FLAG = " --param=l1-cache-size=";
@@ -33,8 +33,8 @@ final class CpuSpecificCodeDetector {
 
   private CpuSpecificCodeDetector() {}
 
-  /// Returns the flag that ties an ELF file to the build machine's CPU, such as `-march=znver3`.
-  /// Returns empty if the file shows no sign of `-march=native` or `-mtune=native`.
+  /// Detects whether an ELF file was compiled with `-march=native` or `-mtune=native`. If so,
+  /// returns the flag as GCC expanded it for the build machine's CPU, such as `-march=znver3`.
   static Optional<String> detect(InputStream content) throws IOException {
     if (!isElf(content)) {
       return Optional.empty();

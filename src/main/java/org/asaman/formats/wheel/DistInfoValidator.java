@@ -21,8 +21,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
   /// Matches the line boundaries of Python's `str.splitlines`.
   private static final Pattern LINE_END_PATTERN = Pattern.compile("\\R|[\\x1c-\\x1e]");
 
-  /// Matches all brackets around a section name, because some parsers read `[[console_scripts]]` as
-  /// `[console_scripts]`.
+  /// Matches the brackets around a section name in `entry_points.txt`. Repeated brackets match too,
+  /// because some parsers treat `[[console_scripts]]` like `[console_scripts]`.
   private static final Pattern SECTION_BRACKETS_PATTERN = Pattern.compile("^\\[+|(?<!\\])\\]+$");
 
   private static final Set<String> SCRIPT_SECTIONS = Set.of("console_scripts", "gui_scripts");

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Lists the files inside the wheel that a package published on the index. The list is empty if
-/// they are unknown.
+/// The paths of the files inside a published wheel. The list is empty if the wheel's contents are
+/// unknown.
 public record PublishedWheelFileList(List<String> paths) {
   public boolean hasMachineCode() {
     return paths.stream()

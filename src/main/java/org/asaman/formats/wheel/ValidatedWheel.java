@@ -52,9 +52,8 @@ public final class ValidatedWheel implements AutoCloseable {
   /// The size limit for RECORD, which can be large because it has a line for each file.
   private static final int MAX_RECORD_BYTES = 64 << 20;
 
-  /// Added to the line limit for RECORD, which depends on the number of files in the wheel. Without
-  /// this margin, a small wheel with a few bad lines would get only the vague error "too many
-  /// lines".
+  /// RECORD may have at most `2 * fileCount + EXTRA_RECORD_LINES` lines. The limit is generous, so
+  /// that a few stray lines get specific error messages instead of just "too many lines".
   private static final int EXTRA_RECORD_LINES = 1000;
 
   /// Matches a hash in RECORD. MD5 and SHA-1 are rejected as insecure.
@@ -351,9 +350,11 @@ public final class ValidatedWheel implements AutoCloseable {
     return WheelRecordFile.renderCanonical(distInfo, installedFiles);
   }
 
-  /// Returns the content of a file in `.dist-info`, or an empty array if it is missing. Use it only
-  /// for METADATA, WHEEL and `entry_points.txt`. Other files have no size check, and would be cut
-  /// off at 16 MiB.
+  /// Reads METADATA, WHEEL or `entry_points.txt` from `.dist-info`. Returns an empty array if the
+  /// file is missing.
+  ///
+  /// Do not pass other file names. This method reads at most 16 MiB, and only these three files
+  /// were validated to fit.
   public byte[] readDistInfoFile(String fileName) {
     ZipMember member = membersByPath.get(distInfo + "/" + fileName);
     return member == null ? new byte[0] : read(member, in -> in.readNBytes(MAX_METADATA_BYTES));

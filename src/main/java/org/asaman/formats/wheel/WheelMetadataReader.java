@@ -67,8 +67,8 @@ public final class WheelMetadataReader {
         .findFirst();
   }
 
-  /// Returns the paths that a RECORD lists, or empty if it is malformed or installers may parse it
-  /// differently.
+  /// Returns the paths listed in a wheel's RECORD file. Returns empty if the file is malformed, or
+  /// has characters that installers disagree on how to parse.
   public static Optional<List<String>> parseRecordPaths(byte[] record) {
     String csv = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
     return ExceptionTranslator.tryParse(() -> WheelRecordCsv.parse(csv, MAX_RECORD_ROWS))

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.model.Difference;
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +88,7 @@ record ArchivePair(
   }
 
   private String told(String path) {
-    return PrintableText.escape(name.isEmpty() ? path : name + "!/" + path);
+    return DisplayTextSanitizer.escape(name.isEmpty() ? path : name + "!/" + path);
   }
 
   private static Likeness likeness(Set<String> differing, boolean wheels) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.StrictGzipInputStream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.model.Difference;
 
 /// Explains in what two contents differ: by what they are, else as text, else as bytes.
@@ -130,7 +130,7 @@ record Explainer(Budget budget, boolean functions) {
       }
       String inner = path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
       explain(
-          told + "!/" + PrintableText.escape(inner), inner, leftContent, rightContent, depth + 1);
+          told + "!/" + DisplayTextSanitizer.escape(inner), inner, leftContent, rightContent, depth + 1);
       return true;
     } catch (IOException _) {
       return false;

@@ -3,7 +3,7 @@ package org.asaman.proof.compare;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.model.Difference;
 
 /// Short printable forms of what archives hold.
@@ -33,7 +33,7 @@ record ShortTexts(String left, String right) {
   private static String text(String text, int from) {
     String start = from > 0 ? "…" : "";
     int end = Math.min(text.length(), from + MOST_CHARS);
-    String cut = PrintableText.escape(text.substring(from, end).replace("\t", "\\t"));
+    String cut = DisplayTextSanitizer.escape(text.substring(from, end).replace("\t", "\\t"));
     boolean whole = end == text.length() && cut.length() + start.length() <= MOST_CHARS;
     int room = MOST_CHARS - 1 - start.length();
     return start + (whole ? cut : cut.substring(0, Math.min(cut.length(), room)) + "…");

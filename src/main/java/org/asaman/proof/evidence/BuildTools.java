@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -20,7 +20,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.sbom.NativeLibraryProject;
+import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.WheelName;
@@ -108,7 +108,7 @@ public record BuildTools(
             unknown(
                 fileName,
                 Digest.ofFile(file).hash(),
-                Optional.of(file).filter(wheel -> !WheelFolder.hasRecord(wheel))));
+                Optional.of(file).filter(wheel -> !WheelInventory.hasRecord(wheel))));
       } else {
         return Optional.empty();
       }
@@ -194,7 +194,7 @@ public record BuildTools(
   private static boolean hasName(String purl, String name, Requirement wanted) {
     return purl.matches("pkg:(pypi|cargo)/.*")
         ? ProjectName.normalize(name).equals(wanted.name().value())
-        : NativeLibraryProject.matchesPackage(wanted.name(), name);
+        : KnownNativeLibrary.matchesPackage(wanted.name(), name);
   }
 
   /// A version that cannot be compared may be meant.

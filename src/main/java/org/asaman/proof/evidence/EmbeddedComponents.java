@@ -25,9 +25,9 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.sbom.NativeLibraryProject;
+import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -182,7 +182,7 @@ final class EmbeddedComponents {
             .map(pin -> component.withHash("SHA-256", pin.content().hash()))
             .orElse(component);
 
-    return NativeLibraryProject.findByName(component.name())
+    return KnownNativeLibrary.findByName(component.name())
         .filter(_ -> component.lacksCpe())
         .map(pinned::withUpstream)
         .orElse(pinned);
@@ -243,7 +243,7 @@ final class EmbeddedComponents {
         ExceptionTranslator.tryParse(() -> ProjectName.of(file.library().name()))
             .flatMap(name ->
                 declared.stream()
-                    .filter(library -> NativeLibraryProject.matchesPackage(name, library.name()))
+                    .filter(library -> KnownNativeLibrary.matchesPackage(name, library.name()))
                     .findFirst());
     if (known.isPresent()) {
       occurrences.add(new Occurrence(known.get(), file.path(), file.sha256()));
@@ -285,9 +285,9 @@ final class EmbeddedComponents {
     List<SbomComponent> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
-        NativeLibraryProject.findByLibrary(stem)
-            .map(NativeLibraryProject::name)
-            .orElse(PrintableText.escape(stem));
+        KnownNativeLibrary.findByLibrary(stem)
+            .map(KnownNativeLibrary::name)
+            .orElse(DisplayTextSanitizer.escape(stem));
     SbomComponent library =
         graft
             .flatMap(BuildRecord.Graft::owner)

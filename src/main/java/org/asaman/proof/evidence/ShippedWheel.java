@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
@@ -47,6 +47,6 @@ public record ShippedWheel(
                 sdist.filename(),
                 sha256,
                 PackageIndexClient.publicUrl(sdist.url())
-                    .filter(url -> IndexOptions.localPath(url).isEmpty())));
+                    .filter(url -> PackageIndexOptions.localPath(url).isEmpty())));
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -156,7 +156,7 @@ public record Witnesses(
       try {
         Optional<byte[]> content =
             index.fetchBytes(
-                IndexOptions.resolveUrl(builder.evidenceLocation(), path),
+                PackageIndexOptions.resolveUrl(builder.evidenceLocation(), path),
                 InTotoStatement.MAX_FILE_BYTES);
         if (content.isPresent()) {
           useful.add(name);
@@ -214,7 +214,7 @@ public record Witnesses(
     DistributionFile file =
         new DistributionFile(
             wheel.sha256() + ".whl",
-            IndexOptions.resolveUrl(builder.evidenceLocation(), wheel.path()),
+            PackageIndexOptions.resolveUrl(builder.evidenceLocation(), wheel.path()),
             List.of(hash));
     return ExceptionTranslator.tryGet(() -> index.download(file, List.of(hash), store));
   }

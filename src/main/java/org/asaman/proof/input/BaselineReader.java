@@ -21,8 +21,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.plan.ApplicableRequirements;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -72,12 +72,12 @@ public final class BaselineReader {
     this.listener = listener;
   }
 
-  public LockDiff compare(List<ApplicableRequirements> inputs, CacheStore store) {
+  public LockDiff compare(List<RequirementsForInterpreter> inputs, CacheStore store) {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
     ProgressListener withoutRepeats = BuildService.deduplicateMessages(listener);
-    for (ApplicableRequirements input : inputs) {
+    for (RequirementsForInterpreter input : inputs) {
       try (ScratchFolder scratch = store.createScratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
         Path today =
@@ -102,7 +102,7 @@ public final class BaselineReader {
       }
     }
     // Another project may have accepted what is new in this one.
-    for (ApplicableRequirements input : inputs) {
+    for (RequirementsForInterpreter input : inputs) {
       onAllPlatforms(input)
           .filter(one ->
               byProject.size() > 1
@@ -114,13 +114,13 @@ public final class BaselineReader {
         new Since(baseline.reference(), List.copyOf(loosened)), known, lines, direct);
   }
 
-  private static Path project(ApplicableRequirements input) {
+  private static Path project(RequirementsForInterpreter input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
 
-  private Stream<Dependency> onAllPlatforms(ApplicableRequirements input) {
+  private Stream<Dependency> onAllPlatforms(RequirementsForInterpreter input) {
     List<RequirementLine> others =
         behindMarkers.isEmpty()
             ? List.of()
@@ -129,10 +129,10 @@ public final class BaselineReader {
         dependencies(input), others.stream().flatMap(line -> Dependency.of(line).stream()));
   }
 
-  private List<Dependency> ofFile(ApplicableRequirements input, Path older) throws IOException {
+  private List<Dependency> ofFile(RequirementsForInterpreter input, Path older) throws IOException {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
-    ApplicableRequirements old =
+    RequirementsForInterpreter old =
         read(
             older,
             UnixFileOwnership.readConfigBeside(
@@ -152,7 +152,7 @@ public final class BaselineReader {
   }
 
   private List<Dependency> ofRevision(
-      ApplicableRequirements input, Path today, Baseline.Earlier earlier) throws IOException {
+      RequirementsForInterpreter input, Path today, Baseline.Earlier earlier) throws IOException {
     ProjectConfig now =
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
     ProjectConfig before;
@@ -171,7 +171,7 @@ public final class BaselineReader {
       }
       earlier.completeIncludes(
           new DependencyFileReader(baseline.environment(), python::markers, selection));
-      ApplicableRequirements old = read(earlier.file(), before.verify());
+      RequirementsForInterpreter old = read(earlier.file(), before.verify());
       if (!compareIndexes(
           input,
           indexes(earlier.file(), indexOptions(old)).map(earlier::relocate).toList(),
@@ -217,17 +217,17 @@ public final class BaselineReader {
     return settings;
   }
 
-  private ApplicableRequirements read(Path file, VerificationConfig settings) {
+  private RequirementsForInterpreter read(Path file, VerificationConfig settings) {
     GroupAndExtraSelection chosen =
         selection.withAll(
             settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
             settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
-    ApplicableRequirements input =
-        new InputFileCache(baseline.environment(), chosen)
+    RequirementsForInterpreter input =
+        new ParsedProjectFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());
     lines.addAll(input.lines());
     return !behindMarkers.isEmpty()
-        ? new ApplicableRequirements(
+        ? new RequirementsForInterpreter(
             input.path(),
             input.file(),
             Stream.concat(
@@ -245,19 +245,19 @@ public final class BaselineReader {
     return Dependency.of(old).filter(one -> behindMarkers.contains(one.release())).isPresent();
   }
 
-  private static Stream<Dependency> dependencies(ApplicableRequirements input) {
+  private static Stream<Dependency> dependencies(RequirementsForInterpreter input) {
     return input.lines().stream().flatMap(line -> Dependency.of(line).stream());
   }
 
   /// Under `no-binary`, nobody verified the wheels of a dependency.
-  private static Stream<Dependency> withWheels(ApplicableRequirements input) {
+  private static Stream<Dependency> withWheels(RequirementsForInterpreter input) {
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
     return dependencies(input).filter(one -> !noBinary.test(one.release().name()));
   }
 
   /// Notes a change, and returns whether they are the same.
   private boolean compareIndexes(
-      ApplicableRequirements input, List<String> before, List<String> after) {
+      RequirementsForInterpreter input, List<String> before, List<String> after) {
     if (!before.equals(after)) {
       loosened.add(
           new SettingChange(
@@ -286,7 +286,7 @@ public final class BaselineReader {
                     .stream()));
   }
 
-  private static Stream<String> indexOptions(ApplicableRequirements input) {
+  private static Stream<String> indexOptions(RequirementsForInterpreter input) {
     Set<PipOption> places =
         Set.of(
             PipOption.INDEX_URL,
@@ -319,7 +319,7 @@ public final class BaselineReader {
   }
 
   private List<Dependency> unreadable(
-      ApplicableRequirements input, Baseline.Earlier earlier, AsamanException cause) {
+      RequirementsForInterpreter input, Baseline.Earlier earlier, AsamanException cause) {
     return allNew(
         input,
         baseline
@@ -328,7 +328,7 @@ public final class BaselineReader {
             + ")");
   }
 
-  private List<Dependency> allNew(ApplicableRequirements input, String why) {
+  private List<Dependency> allNew(RequirementsForInterpreter input, String why) {
     listener.warn("all of " + input.path() + " counts as new: " + why);
     return List.of();
   }

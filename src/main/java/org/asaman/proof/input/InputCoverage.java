@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.UnselectedPackages;
+import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -25,12 +25,12 @@ import org.asaman.proof.model.VerificationResult;
 
 /// Collects what an installer may take from the input files and a run does not verify.
 public record InputCoverage(
-    List<ApplicableRequirements> inputs,
+    List<RequirementsForInterpreter> inputs,
     PythonInterpreter python,
     HostedWheels hosted,
     ProgressListener listener) {
   /// Refuses files that list nothing, as a failed export leaves them.
-  static void requireContent(List<ApplicableRequirements> inputs) {
+  static void requireContent(List<RequirementsForInterpreter> inputs) {
     if (lackContent(inputs)) {
       throw AsamanException.badFile(
           inputs.getFirst().path(),
@@ -40,7 +40,7 @@ public record InputCoverage(
   }
 
   /// A lock file, or a file with a resolver's header, can state that a project has no dependencies.
-  private static boolean lackContent(List<ApplicableRequirements> inputs) {
+  private static boolean lackContent(List<RequirementsForInterpreter> inputs) {
     return !inputs.isEmpty()
         && inputs.stream()
             .allMatch(input ->
@@ -69,8 +69,8 @@ public record InputCoverage(
     Set<Coverage.LeftOut> leftOut = new LinkedHashSet<>(wheels);
     warnOfHashes(leftOut);
     Set<String> groups = new TreeSet<>();
-    for (ApplicableRequirements input : inputs) {
-      UnselectedPackages omitted = input.omissions();
+    for (RequirementsForInterpreter input : inputs) {
+      SkippedDependencyReport omitted = input.omissions();
       leftOut.addAll(entries(Coverage.Reason.MARKER, omitted.byMarker()));
       leftOut.addAll(entries(Coverage.Reason.GROUP, omitted.byGroup()));
       leftOut.addAll(entries(Coverage.Reason.EXTRA, omitted.byExtra()));
@@ -124,7 +124,7 @@ public record InputCoverage(
     }
   }
 
-  private void warnOfGroups(Path file, UnselectedPackages omitted) {
+  private void warnOfGroups(Path file, SkippedDependencyReport omitted) {
     String synced =
         omitted.uvDefaultGroups().isEmpty()
             ? ""

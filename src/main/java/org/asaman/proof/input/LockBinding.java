@@ -10,7 +10,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -30,7 +30,7 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
       Dependency dependency,
       List<DistributionFile> files,
       InstallableNames names,
-      Optional<PackageIndexReference> elsewhere,
+      Optional<LockedPackageIndex> elsewhere,
       boolean allPlatforms) {
     List<MissingFile> missing = new ArrayList<>();
     List<String> otherPlatforms = new ArrayList<>();

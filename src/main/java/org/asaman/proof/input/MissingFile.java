@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
@@ -19,7 +19,7 @@ import org.asaman.proof.model.WheelOutcome;
 ///
 /// @param filename empty for all the hashes of a release that come without a name
 /// @param origin the index that the lock names, unless it is a configured one
-public record MissingFile(String filename, List<Hash> hashes, Optional<PackageIndexReference> origin) {
+public record MissingFile(String filename, List<Hash> hashes, Optional<LockedPackageIndex> origin) {
   static boolean isValidName(String filename) {
     return !filename.endsWith(".whl") || WheelName.tryParse(filename).isPresent();
   }

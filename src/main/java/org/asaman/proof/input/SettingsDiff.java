@@ -20,7 +20,7 @@ import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationConfig;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -135,7 +135,7 @@ final class SettingsDiff {
                     decisions,
                     key.getFirst(),
                     "",
-                    PrintableText.truncate(String.join(", ", all), 1000)
+                    DisplayTextSanitizer.truncate(String.join(", ", all), 1000)
                         + (all.size() > 1 ? ", " + all.size() + " in all" : "")
                         + " ("
                         + key.getLast()

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FolderArgumentExpander;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
@@ -341,7 +341,7 @@ public final class VerifyTargets {
                 && isReleaseFolder(wheel.path().resolveSibling(""))
             ? unpublished.withSource(wheel)
             : original);
-    List<ApplicableRequirements> inputs = builds.inputs();
+    List<RequirementsForInterpreter> inputs = builds.inputs();
     inputs.stream()
         .filter(input -> pipes.contains(input.path()))
         .forEach(input -> InputCoverage.requireContent(List.of(input)));
@@ -355,10 +355,10 @@ public final class VerifyTargets {
   }
 
   /// A wheel is left out only if no target leads to it.
-  private void findNoBinary(List<ApplicableRequirements> inputs, PublishedWheelRebuilder builds) {
+  private void findNoBinary(List<RequirementsForInterpreter> inputs, PublishedWheelRebuilder builds) {
     Set<ProjectName> withWheels = new HashSet<>();
     dependencies.forEach(one -> withWheels.add(one.release().name()));
-    for (ApplicableRequirements input : inputs) {
+    for (RequirementsForInterpreter input : inputs) {
       List<ProjectName> names =
           input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
       List<ProjectName> built =
@@ -376,7 +376,7 @@ public final class VerifyTargets {
   }
 
   /// pip joins the options of all files that it gets, so one can undo the `--no-binary` of another.
-  private static boolean allowsWheels(ApplicableRequirements input) {
+  private static boolean allowsWheels(RequirementsForInterpreter input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
         .anyMatch(use -> use.option() == PipOption.ONLY_BINARY || use.value().contains(":none:"));
@@ -384,7 +384,7 @@ public final class VerifyTargets {
 
   /// Adds the packages whose markers do not hold here.
   public void addOtherPlatforms(
-      List<ApplicableRequirements> inputs, GroupAndExtraSelection selection) {
+      List<RequirementsForInterpreter> inputs, GroupAndExtraSelection selection) {
     Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
     inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
     dropRepeated();
@@ -394,7 +394,7 @@ public final class VerifyTargets {
         .forEach(behindMarkers::add);
   }
 
-  private void addLines(ApplicableRequirements input, List<RequirementLine> lines) {
+  private void addLines(RequirementsForInterpreter input, List<RequirementLine> lines) {
     Map<String, List<RequirementLine>> byName =
         listed.computeIfAbsent(input.path(), _ -> new HashMap<>());
     for (RequirementLine line : lines) {
@@ -417,7 +417,7 @@ public final class VerifyTargets {
     dependencies.removeIf(one -> !seen.add(one.permitted()));
   }
 
-  private void warnOfUnreadFiles(List<ApplicableRequirements> inputs, ProgressListener listener) {
+  private void warnOfUnreadFiles(List<RequirementsForInterpreter> inputs, ProgressListener listener) {
     inputs.stream()
         .flatMap(input -> input.file().files().stream())
         .forEach(file -> read.add(file.toAbsolutePath().normalize()));

@@ -19,9 +19,9 @@ import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -86,7 +86,7 @@ public record WheelSelector(
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
     index.requireNotQuarantined(release.name());
-    Optional<PackageIndexReference> elsewhere =
+    Optional<LockedPackageIndex> elsewhere =
         dependency.index().filter(named -> !isConfigured(release.name(), named));
     List<DistributionFile> all = index.listFilesFromAllIndexes(release.name());
     boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
@@ -139,7 +139,7 @@ public record WheelSelector(
             .collect(
                 Collectors.toMap(
                     DistributionFile::filename,
-                    wheel -> PrintableText.truncate(wheel.yanked().orElseThrow(), 500),
+                    wheel -> DisplayTextSanitizer.truncate(wheel.yanked().orElseThrow(), 500),
                     (first, _) -> first)));
   }
 
@@ -179,7 +179,7 @@ public record WheelSelector(
     return names.isForOtherPlatform(wheel.filename());
   }
 
-  private boolean isConfigured(ProjectName project, PackageIndexReference named) {
+  private boolean isConfigured(ProjectName project, LockedPackageIndex named) {
     return named.address().isEmpty() || index.hasIndexAt(project, named.toString());
   }
 

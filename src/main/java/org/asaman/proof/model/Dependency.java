@@ -6,7 +6,7 @@ import java.util.Set;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -22,7 +22,7 @@ public record Dependency(
     List<Hash> hashes,
     List<LockedFile> files,
     Optional<LineLocation> listedAt,
-    Optional<PackageIndexReference> index) {
+    Optional<LockedPackageIndex> index) {
   public static Dependency of(Release release) {
     return new Dependency(release, List.of(), List.of(), Optional.empty(), Optional.empty());
   }

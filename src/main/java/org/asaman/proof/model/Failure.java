@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
@@ -51,7 +51,7 @@ public record Failure(Cause cause, boolean contradicts) {
               release.displayName(),
               "",
               "could not be checked, for a fault in asaman ("
-                  + PrintableText.truncate(fault.toString(), 200)
+                  + DisplayTextSanitizer.truncate(fault.toString(), 200)
                   + "); please report it");
     };
   }

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 
 /// Chooses the few lines of a finding that a person should read first.
 public final class Preview {
@@ -72,7 +72,7 @@ public final class Preview {
   private static Line line(boolean published, String text) {
     return new Line(
         published,
-        PrintableText.truncate(text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
+        DisplayTextSanitizer.truncate(text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
   }
 
   private static List<String> codeFirst(List<String> lines) {

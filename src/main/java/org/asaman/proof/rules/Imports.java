@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.python.PythonToken;
 import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.tree.FilePaths;
@@ -100,7 +100,7 @@ final class Imports {
       if (token.is("import") || token.is("from")) {
         from =
             name.toString().contains(word)
-                ? PrintableText.truncate(name.toString(), 300) + "."
+                ? DisplayTextSanitizer.truncate(name.toString(), 300) + "."
                 : "";
         importing = token.is("import");
         name.setLength(0);

@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Fact;
@@ -214,6 +214,6 @@ public final class Ledger {
   }
 
   public static String shown(String fact) {
-    return PrintableText.escape(PrintableText.truncate(fact.strip(), MOST_FACT));
+    return DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(fact.strip(), MOST_FACT));
   }
 }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
 import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
-import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
@@ -40,7 +40,7 @@ public record Rebuilder(
     Map<Release, WheelWithBuildRecord> given,
     List<RemoteBuildClient> clusters,
     ProgressListener listener)
-    implements BuildResultHandler<List<Verdict>> {
+    implements BuildCompletionCallback<List<Verdict>> {
 
   @Override
   public List<Verdict> onFailure(PackageBuildOutcome.Failed why) {

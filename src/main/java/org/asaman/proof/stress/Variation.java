@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.proof.compare.Influence;
 
 /// One thing that a rebuild has otherwise than the build, and that must not change a wheel.
@@ -26,7 +26,7 @@ public enum Variation {
   CPU_COUNT(
       "1",
       "7",
-      (build, count) -> build.withExecutionProperty(ExecutionProperties.PROCESSORS, count)),
+      (build, count) -> build.withExecutionProperty(SandboxExecutionSettings.PROCESSORS, count)),
   /// How many jobs build tools are told to run at once.
   JOBS(
       "1",
@@ -40,12 +40,12 @@ public enum Variation {
               .withVariable("NPY_NUM_BUILD_JOBS", jobs)),
   /// What the kernel calls itself.
   KERNEL(
-      "2.6", "2.6", (build, name) -> build.withExecutionProperty(ExecutionProperties.KERNEL, name)),
+      "2.6", "2.6", (build, name) -> build.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
   /// Who starts the build: umask, folder, priority and environment outside the sandbox.
   CALLER(
       "other",
       "other",
-      (build, caller) -> build.withExecutionProperty(ExecutionProperties.CALLER, caller)),
+      (build, caller) -> build.withExecutionProperty(SandboxExecutionSettings.CALLER, caller)),
   /// The folder in which the build runs.
   PATH(
       "/tmp/elsewhere",
@@ -60,7 +60,7 @@ public enum Variation {
   HOSTNAME(
       "elsewhere",
       "host-2.example",
-      (build, name) -> build.withExecutionProperty(ExecutionProperties.HOST_NAME, name)),
+      (build, name) -> build.withExecutionProperty(SandboxExecutionSettings.HOST_NAME, name)),
   /// The permissions that new files do not get.
   UMASK("077", "002", BuildVariant::withUmask),
   /// The language and the encoding.
@@ -138,7 +138,7 @@ public enum Variation {
 
   private static BuildVariant withClock(BuildVariant build, String time) {
     return time.startsWith("+")
-        ? build.withExecutionProperty(ExecutionProperties.CLOCK, time)
+        ? build.withExecutionProperty(SandboxExecutionSettings.CLOCK, time)
         : withClockStopped(build, time);
   }
 
@@ -148,14 +148,14 @@ public enum Variation {
     // POSIX counts zones westward.
     int hoursWest = Integer.parseInt(zone.replace("GMT", ""));
     return build.withExecutionProperty(
-        ExecutionProperties.CLOCK,
+        SandboxExecutionSettings.CLOCK,
         Instant.parse(moment).atOffset(ZoneOffset.UTC).minusHours(hoursWest).format(LOCAL));
   }
 
   private static BuildVariant withUser(BuildVariant build, String user) {
     String name = user.split(":")[0];
     return build
-        .withExecutionProperty(ExecutionProperties.USER, user)
+        .withExecutionProperty(SandboxExecutionSettings.USER, user)
         .withVariable("USER", name)
         .withVariable("LOGNAME", name);
   }

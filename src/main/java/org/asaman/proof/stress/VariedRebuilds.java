@@ -5,7 +5,7 @@ import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
 import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 
 /// Rebuilds one wheel with variations.
 ///
@@ -20,7 +20,7 @@ record VariedRebuilds(ReproducibilityTestRebuilder rebuilds, BuiltWheel ready, b
       throws InterruptedException {
     BuildVariant variant = plain();
     if (turn > 0) {
-      variant = variant.withExecutionProperty(ExecutionProperties.NONCE, "" + turn);
+      variant = variant.withExecutionProperty(SandboxExecutionSettings.NONCE, "" + turn);
     }
     for (Variation variation : variations) {
       if (variation != Variation.CLOCK) {

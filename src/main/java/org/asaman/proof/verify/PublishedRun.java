@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -187,7 +187,7 @@ final class PublishedRun {
   }
 
   /// Complete once [#run] has returned.
-  Coverage coverage(List<ApplicableRequirements> inputs, List<VerificationResult> results) {
+  Coverage coverage(List<RequirementsForInterpreter> inputs, List<VerificationResult> results) {
     return new InputCoverage(inputs, python, hosted, listener).report(results, leftOut);
   }
 

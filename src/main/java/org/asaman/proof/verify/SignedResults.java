@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;
 import org.asaman.proof.model.Artifact;
@@ -56,7 +56,7 @@ public record SignedResults(
               wheel.notes().stream()
                   .limit(MAX_NOTES)
                   .map(note ->
-                      PrintableText.truncate(note.member() + " " + ResultText.what(note), 500))
+                      DisplayTextSanitizer.truncate(note.member() + " " + ResultText.what(note), 500))
                   .toList(),
               wheel.has(Cause.OTHER_INSTRUCTIONS),
               Rule.VERSION,

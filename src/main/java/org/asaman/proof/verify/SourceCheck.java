@@ -14,7 +14,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -75,7 +75,7 @@ final class SourceCheck {
             listener);
     config =
         builds.inputs().stream()
-            .map(ApplicableRequirements::config)
+            .map(RequirementsForInterpreter::config)
             .findFirst()
             .orElse(ProjectConfig.NONE);
     pythons =

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -214,7 +214,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   /// Compares an environment with the user's own wheels.
-  public Verification compare(VirtualEnvironment environment, WheelFolder wheels)
+  public Verification compare(VirtualEnvironment environment, WheelInventory wheels)
       throws InterruptedException {
     try (BuildService.RebuildSession builds = builds()) {
       HostedWheels hosted = new HostedWheels(service.store(), builds.index());

@@ -15,7 +15,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -144,9 +144,9 @@ final class BuildAnnouncer implements ProgressListener {
     }
     // Do not suggest --only-binary under --locked, as it would have to change the settings.
     List<String> option =
-        OnlyBinaryEntry.formatOptions(
+        OnlyBinaryOptionValue.formatOptions(
             names.stream()
-                .map(OnlyBinaryEntry::of)
+                .map(OnlyBinaryOptionValue::of)
                 .filter(name -> !plan.request().locked() && publishedWheels.fits(name))
                 .toList());
     listener.note(

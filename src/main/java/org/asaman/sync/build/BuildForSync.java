@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.TargetBuildPlan;
+import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
@@ -47,7 +47,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
   }
 
   @Override
-  public TargetBuildPlan.Destination destination(
+  public SingleTargetBuildPlan.Destination destination(
       SyncPlan plan, SyncTarget target, PythonInterpreter python) {
     BuildLock lock = target.lock();
     PinnedBuildInputsFile file = planner.inputFiles().lockOf(plan.request().input()).file();
@@ -57,6 +57,6 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
           "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
     }
     lock.pythonMismatchWarning(python).ifPresent(text -> log.warn(file.path() + " " + text));
-    return new TargetBuildPlan.ToCache(plan.finished(target));
+    return new SingleTargetBuildPlan.ToCache(plan.finished(target));
   }
 }

@@ -1,6 +1,6 @@
 package org.asaman.sync.build;
 
-import org.asaman.engine.service.TargetBuildPlan;
+import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.sync.plan.PlannedWheel;
@@ -25,6 +25,6 @@ public interface BuildPurpose {
   BuildRequest request(SyncPlan plan, SyncTarget target);
 
   /// Returns what receives the wheels that `python` is about to build.
-  TargetBuildPlan.Destination destination(
+  SingleTargetBuildPlan.Destination destination(
       SyncPlan plan, SyncTarget target, PythonInterpreter python);
 }

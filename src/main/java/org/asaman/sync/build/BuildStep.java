@@ -11,7 +11,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.TargetBuildPlan;
+import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -78,7 +78,7 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
             published);
     LockAndBuildResult result =
         engine.build(
-            new TargetBuildPlan(
+            new SingleTargetBuildPlan(
                 wheels, Optional.empty(), purpose.destination(plan, target, wheels.python())),
             planner);
     return results.with(target.key(), result.outcomes(), engine.store());

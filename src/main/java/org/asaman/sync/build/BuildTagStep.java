@@ -5,7 +5,7 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncTarget;
@@ -40,7 +40,7 @@ record BuildTagStep(CacheStore store) {
     BuildBackendResponse.Built tagged =
         forms.withAutoBuildTag(
             new BuildBackendResponse.Built(
-                wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
+                wheel.fileName(), store.putFile(PathCanonicalizer.of(wheel.file()))));
     return new WheelFile(
         store.materializeTempFile(tagged.digest(), tagged.fileName()),
         tagged.digest(),

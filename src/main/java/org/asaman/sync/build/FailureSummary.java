@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SuggestedBuildSettings;
@@ -35,13 +35,13 @@ record FailureSummary(
     List<Problem> problems =
         all.stream().map(PackageBuildOutcome.Failed::problem).distinct().toList();
     List<String> lines = new ArrayList<>();
-    Set<OnlyBinaryEntry> published = new TreeSet<>();
+    Set<OnlyBinaryOptionValue> published = new TreeSet<>();
     boolean fix = false;
     boolean retry = false;
     for (PackageBuildOutcome.Failed failed : failures.values()) {
       Optional<SuggestedBuildSettings> advice =
           FailedBuildFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
-      Optional<OnlyBinaryEntry> unbuildable =
+      Optional<OnlyBinaryOptionValue> unbuildable =
           failed
               .project()
               .filter(_ -> advice.isEmpty() && isBuildProblem(failed.problem()))
@@ -49,7 +49,7 @@ record FailureSummary(
                   publishedWheels.toAvoid(
                       name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
               .filter(publishedWheels::isBuilt);
-      Optional<OnlyBinaryEntry> taken = unbuildable.filter(publishedWheels::fits);
+      Optional<OnlyBinaryOptionValue> taken = unbuildable.filter(publishedWheels::fits);
       taken.ifPresent(published::add);
       fix |= advice.isPresent();
       retry |=
@@ -67,7 +67,7 @@ record FailureSummary(
     if (fix || !published.isEmpty()) {
       command.removeAll(List.of("--locked", FIX));
       List<String> added = new ArrayList<>(fix ? List.of(FIX) : List.of());
-      added.addAll(OnlyBinaryEntry.formatOptions(List.copyOf(published)));
+      added.addAll(OnlyBinaryOptionValue.formatOptions(List.copyOf(published)));
       command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), added);
     }
 
@@ -103,6 +103,6 @@ record FailureSummary(
               "no " + Problem.NotFound.SDIST;
           default -> ProblemFormatter.oneLine(problem).replaceFirst("; .*", "");
         };
-    return PrintableText.truncate(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
+    return DisplayTextSanitizer.truncate(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
   }
 }

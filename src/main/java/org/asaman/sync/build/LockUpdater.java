@@ -18,7 +18,7 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.TargetBuildPlan;
+import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -74,7 +74,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
           engine.build(
               buildsWheels
                   ? target(plan, python, results)
-                  : TargetBuildPlan.forLock(plan, _ -> false, Map.of()),
+                  : SingleTargetBuildPlan.forLock(plan, _ -> false, Map.of()),
               planner);
       result.lock().ifPresent(locks::add);
       results = results.with(python.target(), result.outcomes(), engine.store());
@@ -91,7 +91,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
 
   /// Decides what to lock and build for one Python. If a package already has a wheel that might be
   /// reused, it is locked but not built.
-  private static TargetBuildPlan target(
+  private static SingleTargetBuildPlan target(
       LockUpdatePlan lock, LockedInterpreter python, BuildResults results) {
     SyncPlan plan = results.plan();
     Set<Path> outdated =
@@ -114,7 +114,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
             existing.put(name.release(), file);
           }
         });
-    return TargetBuildPlan.forLock(
+    return SingleTargetBuildPlan.forLock(
         lock,
         line ->
             !results.hasFailed(line)

@@ -13,11 +13,11 @@ import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -25,7 +25,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
+import org.asaman.engine.toolchain.hermetic.CondaDependencyResolver;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -187,11 +187,11 @@ final class Prefetch implements AutoCloseable {
                 .findPinned(name, pin(line).orElseThrow(), List.of())
                 .getFirst()
                 .file();
-        if (file.sha256().isEmpty() && IndexOptions.localPath(file.url()).isEmpty()) {
+        if (file.sha256().isEmpty() && PackageIndexOptions.localPath(file.url()).isEmpty()) {
           return; // The cache finds a download only by its hash, so the build would repeat it.
         }
       }
-      InstallerConfig installer = target.input().installer();
+      PackageManagerBuildConfig installer = target.input().installer();
       SourcePackage source =
           sources
               .fetch(
@@ -208,7 +208,7 @@ final class Prefetch implements AutoCloseable {
     }
 
     private PackagePins choosePins(SourcePackage source) {
-      return new CondaPinResolver(
+      return new CondaDependencyResolver(
               store,
               channel,
               shared.get(),

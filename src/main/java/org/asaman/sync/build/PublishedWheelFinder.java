@@ -14,7 +14,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
@@ -39,7 +39,7 @@ final class PublishedWheelFinder {
         new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdistIndex()));
   }
 
-  private List<PlannedWheel> wheelsOf(OnlyBinaryEntry name) {
+  private List<PlannedWheel> wheelsOf(OnlyBinaryOptionValue name) {
     return plan.wheels().stream()
         .filter(planned ->
             planned.line().project().equals(Optional.of(name.name()))
@@ -48,13 +48,13 @@ final class PublishedWheelFinder {
   }
 
   /// Whether this package is a dependency that asaman builds from source.
-  boolean isBuilt(OnlyBinaryEntry name) {
+  boolean isBuilt(OnlyBinaryOptionValue name) {
     return wheelsOf(name).stream()
         .anyMatch(planned -> !planned.target().takesPublished(planned.line(), plan.request()));
   }
 
   /// Whether the package has a published wheel for each locked Python, so `--only-binary` works.
-  boolean fits(OnlyBinaryEntry name) {
+  boolean fits(OnlyBinaryOptionValue name) {
     return isBuilt(name)
         && wheelsOf(name).stream()
             .allMatch(planned ->
@@ -65,7 +65,7 @@ final class PublishedWheelFinder {
 
   /// Makes an entry for one platform or Python apply everywhere, if its wheel fits other targets
   /// too.
-  OnlyBinaryEntry widened(OnlyBinaryEntry name) {
+  OnlyBinaryOptionValue widened(OnlyBinaryOptionValue name) {
     List<WheelName> fitting =
         wheelsOf(name).stream()
             .flatMap(planned ->
@@ -80,25 +80,25 @@ final class PublishedWheelFinder {
                         !target.key().isCoveredBy(name)
                             && target.python().matchesAbiAndPlatform(wheel));
     return !fitting.isEmpty() && fitting.stream().allMatch(fitsOthers)
-        ? OnlyBinaryEntry.of(name.name())
+        ? OnlyBinaryOptionValue.of(name.name())
         : name;
   }
 
   /// Returns the narrowest entry of `only-binary` that avoids a build that failed for this target.
-  OnlyBinaryEntry toAvoid(ProjectName name, PythonBuildTarget failed) {
+  OnlyBinaryOptionValue toAvoid(ProjectName name, PythonBuildTarget failed) {
     boolean builtElsewhere =
-        wheelsOf(OnlyBinaryEntry.of(name)).stream()
+        wheelsOf(OnlyBinaryOptionValue.of(name)).stream()
             .findFirst()
             .filter(first -> !first.target().key().equals(failed))
             .isPresent();
     return widened(
         builtElsewhere && failed.platform() == LinuxTargetPlatform.BUILD_HOST
-            ? new OnlyBinaryEntry(name, Optional.of(failed.python()))
+            ? new OnlyBinaryOptionValue(name, Optional.of(failed.python()))
             : PlatformBuildStrategy.of(failed.platform()).onlyBinary(name));
   }
 
   /// Whether the package is known to have no published wheel for one of the locked Pythons.
-  boolean lacksWheel(OnlyBinaryEntry name) {
+  boolean lacksWheel(OnlyBinaryOptionValue name) {
     return wheelsOf(name).stream()
         .anyMatch(planned ->
             publishedFor(planned.line())
@@ -108,9 +108,9 @@ final class PublishedWheelFinder {
 
   /// Rejects a new `--only-binary` package that has no wheel, before it is saved in the settings.
   void requireForNewNames() {
-    Set<OnlyBinaryEntry> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
+    Set<OnlyBinaryOptionValue> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
     added.removeAll(plan.request().layout().storedChoice().onlyBinary());
-    for (OnlyBinaryEntry name : added) {
+    for (OnlyBinaryOptionValue name : added) {
       throwUsageIf(
           !widened(name).equals(name),
           "the published wheel of "

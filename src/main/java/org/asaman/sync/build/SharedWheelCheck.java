@@ -9,10 +9,10 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.TargetBuildPlan;
+import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PythonVersionName;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.sync.plan.PlannedWheel;
@@ -71,7 +71,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
                 new Problem.BadFile(
                     wheel.fileName(),
                     "has the module "
-                        + PrintableText.escape(path)
+                        + DisplayTextSanitizer.escape(path)
                         + ", which Python "
                         + python
                         + " cannot find",
@@ -88,9 +88,9 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
             target.lock(),
             List.of(),
             List.of());
-    TargetBuildPlan.Destination test =
-        new TargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
+    SingleTargetBuildPlan.Destination test =
+        new SingleTargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
     return PackageBuildOutcome.failures(
-        engine.build(new TargetBuildPlan(system, Optional.empty(), test), planner).outcomes());
+        engine.build(new SingleTargetBuildPlan(system, Optional.empty(), test), planner).outcomes());
   }
 }

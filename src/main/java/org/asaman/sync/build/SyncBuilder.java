@@ -42,7 +42,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
     if (request.mode() == SyncRequest.Mode.FIX) {
       results =
           new FailedBuildFixer(
-                  Path.of(request.layout().rootSettings().orNewFile().file()),
+                  Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file()),
                   (settings, failedOn) ->
                       retry(new BuildResults(replanner.plan(settings), List.of(), failedOn)),
                   log)

@@ -18,10 +18,10 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.evidence.BuildTools;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -105,12 +105,12 @@ public record BuildInventory(
     Set<Path> listed =
         plans.stream()
             .flatMap(plan -> plan.project().allWheels().stream())
-            .map(wheel -> RealPath.resolveParent(wheel.file()))
+            .map(wheel -> PathCanonicalizer.resolveParent(wheel.file()))
             .collect(Collectors.toSet());
     List<String> names =
         files.stream()
             .filter(file -> file.toString().endsWith(".whl") && !listed.contains(file))
-            .map(file -> PrintableText.escape(String.valueOf(file.getFileName())))
+            .map(file -> DisplayTextSanitizer.escape(String.valueOf(file.getFileName())))
             .sorted()
             .toList();
     if (!names.isEmpty()) {
@@ -127,7 +127,7 @@ public record BuildInventory(
         SyncOutputFolder.find(folder).stream()
             .findFirst()
             .filter(candidate -> candidate.projects().stream().anyMatch(ProjectLayout::isManaged));
-    output.ifPresent(found -> outputs.putIfAbsent(RealPath.of(found.folder()), found));
+    output.ifPresent(found -> outputs.putIfAbsent(PathCanonicalizer.of(found.folder()), found));
     return output.isPresent();
   }
 

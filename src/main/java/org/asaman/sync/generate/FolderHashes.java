@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -32,11 +32,11 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// `asaman sync`.
 final class FolderHashes implements HashSource {
   private final DependencyFileReader.ParsedFile input;
-  private final InputFileCache.LazyLock lock;
+  private final ParsedProjectFileCache.LazyLock lock;
   private final Map<String, String> variables;
   private final Supplier<PythonInterpreter> host;
   private final ProgressListener listener;
-  private final Lazy<WheelFolder> folder;
+  private final Lazy<WheelInventory> folder;
 
   /// Says which wheel belongs to which target. Empty unless asaman's lock has several.
   private final Optional<SyncPlan> plan;
@@ -48,7 +48,7 @@ final class FolderHashes implements HashSource {
       Supplier<PythonInterpreter> host,
       ProgressListener listener)
       throws InterruptedException {
-    InputFileCache files = new InputFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS);
+    ParsedProjectFileCache files = new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS);
     this.input = files.parse(layout.input());
     this.lock = files.lockOf(layout.input());
     this.variables = variables;
@@ -70,7 +70,7 @@ final class FolderHashes implements HashSource {
     this.folder = new Lazy<>(() -> open(wheels, layout));
   }
 
-  private WheelFolder open(Path wheels, ProjectLayout layout) {
+  private WheelInventory open(Path wheels, ProjectLayout layout) {
     // A package may be built from source on one platform, and `only-binary` on another.
     Set<String> published =
         plan.map(SyncPlan::wheels).orElse(List.of()).stream()
@@ -78,7 +78,7 @@ final class FolderHashes implements HashSource {
             .flatMap(planned -> planned.published().stream())
             .map(DistributionFile::filename)
             .collect(Collectors.toSet());
-    return WheelFolder.scan(
+    return WheelInventory.scan(
         wheels,
         layout.input(),
         VerifiedNotes.noted(List.of(layout.verifiedFile()))
@@ -108,7 +108,7 @@ final class FolderHashes implements HashSource {
   }
 
   @Override
-  public WheelFolder wheels(MarkerEnvironment environment) {
+  public WheelInventory wheels(MarkerEnvironment environment) {
     return plan.isEmpty() || environment.target().isEmpty()
         ? folder.get()
         : folder

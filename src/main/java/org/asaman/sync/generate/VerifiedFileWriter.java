@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.PackageIndexClient;
@@ -21,12 +21,12 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.applock.UnselectedPackages;
+import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
@@ -60,7 +60,7 @@ public record VerifiedFileWriter(
 
   /// The requirements that apply to one Python.
   private record Selected(
-      MarkerEnvironment environment, RequirementsFile file, UnselectedPackages omissions) {}
+      MarkerEnvironment environment, RequirementsFile file, SkippedDependencyReport omissions) {}
 
   /// Writes the verified file for a lock or requirements file.
   ///
@@ -76,8 +76,8 @@ public record VerifiedFileWriter(
     VerifiedFile content = generate(source, targets, selection, source::wheels);
     String text = format.text(content, path);
     if (source instanceof SyncedHashes
-        && RealPath.resolveParent(path)
-            .equals(RealPath.resolveParent(OutputFormat.REQUIREMENTS.beside(input)))) {
+        && PathCanonicalizer.resolveParent(path)
+            .equals(PathCanonicalizer.resolveParent(OutputFormat.REQUIREMENTS.beside(input)))) {
       if (format.means(new VerifiedFileCheck(path, format, "asaman sync").text(), text)) {
         return new Generated(path, content); // Writing it again would lose the notes of the sync.
       }
@@ -110,7 +110,7 @@ public record VerifiedFileWriter(
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
     UnixFileOwnership.requireTrusted(path, input);
-    Function<MarkerEnvironment, WheelFolder> folders =
+    Function<MarkerEnvironment, WheelInventory> folders =
         withoutWheels && source instanceof FolderHashes
             ? environment -> environment.listedIn(file)
             : source::wheels;
@@ -164,7 +164,7 @@ public record VerifiedFileWriter(
       HashSource source,
       List<Selected> targets,
       GroupAndExtraSelection selection,
-      Function<MarkerEnvironment, WheelFolder> folders) {
+      Function<MarkerEnvironment, WheelInventory> folders) {
     if (wheels.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
     }
@@ -177,7 +177,7 @@ public record VerifiedFileWriter(
     List<VerifiedFile> files = new ArrayList<>();
     for (Selected target : targets) {
       // The wheel of 2+cpu must not stand for the version 2 of another extra.
-      WheelFolder folder =
+      WheelInventory folder =
           folders
               .apply(target.environment())
               .without(release ->

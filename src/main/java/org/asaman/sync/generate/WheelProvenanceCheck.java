@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -34,7 +34,7 @@ import org.asaman.sync.verified.VerifiedFile;
 public final class WheelProvenanceCheck {
   private final RequirementsFile input;
   private final Lazy<Optional<MultiTargetBuildLock>> lock;
-  private final Lazy<InstallerConfig> installer;
+  private final Lazy<PackageManagerBuildConfig> installer;
   private final ProgressListener listener;
 
   /// Loads asaman's lock and pip's and uv's settings lazily, as only some wheels need them.
@@ -60,8 +60,8 @@ public final class WheelProvenanceCheck {
   public void require(VerifiedFile file, Optional<Witnesses> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
-      for (WheelFolder.CheckedWheel wheel : line.wheels()) {
-        if (WheelFolder.hasRecord(wheel.file()) || (builders.isPresent() && !isOnlyBinary(line))) {
+      for (WheelInventory.CheckedWheel wheel : line.wheels()) {
+        if (WheelInventory.hasRecord(wheel.file()) || (builders.isPresent() && !isOnlyBinary(line))) {
           checkWheel(wheel.file(), builders).ifPresent(problems::add);
         }
       }

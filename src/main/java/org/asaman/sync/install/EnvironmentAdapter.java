@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -41,7 +41,7 @@ interface EnvironmentAdapter {
   ///
   /// @param onPath the manager's executable, if it is on `PATH`
   default Optional<Path> executable(
-      Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
+      Optional<Path> onPath, SyncRequest request, SharedBuildResources host) {
     return onPath;
   }
 

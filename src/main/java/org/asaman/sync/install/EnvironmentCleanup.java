@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -87,7 +87,7 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
         folder = folder.resolveSibling("")) {
       if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
           && !(Files.isDirectory(folder)
-              && RealPath.of(folder).equals(folder)
+              && PathCanonicalizer.of(folder).equals(folder)
               && folder.toFile().delete())) {
         return;
       }

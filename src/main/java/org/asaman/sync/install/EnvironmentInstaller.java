@@ -17,16 +17,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.plan.OutputFolderExcluder;
+import org.asaman.engine.plan.PackageSourceFilter;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.SyncRequest;
@@ -34,7 +34,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Creates the virtual environment, and installs and removes its packages with the bundled uv.
 record EnvironmentInstaller(
-    ProcessWideBuildContext host, ProjectEnvironment environment, PythonInterpreter python) {
+    SharedBuildResources host, ProjectEnvironment environment, PythonInterpreter python) {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final int MAX_ERROR_LINES = 20;
   private static final List<String> UV_INDEX_VARIABLES =
@@ -147,7 +147,7 @@ record EnvironmentInstaller(
     List<LocalProjectFolder> remaining = new ArrayList<>(folders);
     Optional<Path> manager = managerFor(folders);
     if (manager.isPresent()
-        && remaining.removeIf(folder -> folder.path().equals(RealPath.of(request.root())))) {
+        && remaining.removeIf(folder -> folder.path().equals(PathCanonicalizer.of(request.root())))) {
       requireSuccess(
           run(
               manager.get(),
@@ -203,7 +203,7 @@ record EnvironmentInstaller(
     SyncRequest request = environment.request();
     return environment.adapter().rootInstaller().isPresent()
             && folders.stream()
-                .anyMatch(folder -> folder.path().equals(RealPath.of(request.root())))
+                .anyMatch(folder -> folder.path().equals(PathCanonicalizer.of(request.root())))
         ? environment.tool().map(PackageManagerRunner::program)
         : Optional.empty();
   }
@@ -225,7 +225,7 @@ record EnvironmentInstaller(
         });
     UV_INDEX_VARIABLES.forEach(name ->
         locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
-    OutputFolderExcluder folder = new OutputFolderExcluder(request.output(), List.of());
+    PackageSourceFilter folder = new PackageSourceFilter(request.output(), List.of());
     return locations.stream().anyMatch(location -> folder.contains(location, request.root()));
   }
 

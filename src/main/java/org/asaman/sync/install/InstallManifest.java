@@ -15,7 +15,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -44,7 +44,7 @@ final class InstallManifest {
   /// Reads the manifest. A missing or corrupt file counts as empty.
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST);
-    this.input = PortablePath.relativize(RealPath.of(environment), RealPath.resolveParent(input));
+    this.input = PortablePath.relativize(PathCanonicalizer.of(environment), PathCanonicalizer.resolveParent(input));
     this.saved = ProjectDependencyFiles.readText(file);
     try {
       JsonNode root = JsonMapper.shared().readTree(saved);
@@ -85,7 +85,7 @@ final class InstallManifest {
 
   private boolean inputExists(String path) {
     return PortablePath.parse(path)
-        .map(RealPath.of(file)::resolveSibling)
+        .map(PathCanonicalizer.of(file)::resolveSibling)
         .filter(FileAccessTracker::exists)
         .isPresent();
   }

@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -50,7 +50,7 @@ public final class InstallStep {
   private final InstallTarget target;
   private final PythonInterpreter python;
   private final SyncLog log;
-  private final ApplicableRequirements input;
+  private final RequirementsForInterpreter input;
   private final List<WheelFile> planned;
   private final WheelsToInstall wanted;
   private final WheelHasher hasher;
@@ -209,7 +209,7 @@ public final class InstallStep {
         venv.folder(),
         Stream.concat(packages, links.stream().map(link -> link.name())).distinct().toList(),
         drift.uncheckedAtStart(),
-        data.stream().map(stray -> PrintableText.escape(stray.member())).toList());
+        data.stream().map(stray -> DisplayTextSanitizer.escape(stray.member())).toList());
   }
 
   private void apply(
@@ -219,7 +219,7 @@ public final class InstallStep {
     boolean withManager =
         installer
             .managerFor(folders)
-            .filter(program -> !RealPath.of(program).startsWith(RealPath.of(venv.folder())))
+            .filter(program -> !PathCanonicalizer.of(program).startsWith(PathCanonicalizer.of(venv.folder())))
             .isPresent();
     List<Release> incoming = wheels.stream().map(WheelFile::release).toList();
     Set<ProjectName> replaced = incoming.stream().map(Release::name).collect(Collectors.toSet());

@@ -7,18 +7,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.plan.SyncPlan;
@@ -49,13 +49,13 @@ public record InstallTarget(
     SyncRequest request = plan.request();
     ProjectEnvironment environment = ProjectEnvironment.find(request, planner.context());
     DependencyFileReader.ParsedFile input = plan.project().input();
-    Path cwd = RealPath.of(Path.of(""));
+    Path cwd = PathCanonicalizer.of(Path.of(""));
     PackageInstallFilter part =
         request
             .install()
             .orElseThrow()
             .resolveMembers(
-                input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
+                input, cwd.startsWith(PathCanonicalizer.of(request.root())) ? cwd : request.root());
     PythonFinder finder = new PythonFinder(request, planner);
     PythonInterpreter python =
         python(
@@ -108,13 +108,13 @@ public record InstallTarget(
   private static PythonInterpreter python(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
-    ProcessWideBuildContext host = finder.planner().context();
+    SharedBuildResources host = finder.planner().context();
     Function<Path, PythonInterpreter> probe =
         program ->
             PythonInterpreter.probe(
                 program.toString(),
                 host.environment(),
-                ProcessExecutionContext.HOST,
+                ProgramRunner.HOST,
                 host.hostFileCache());
     List<String> chosen =
         finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();
@@ -140,7 +140,7 @@ public record InstallTarget(
       throw AsamanException.badFile(
           environment.folder(), "has lost its Python", "delete it, and run asaman sync again");
     }
-    PythonInterpreter python = probe.apply(RealPath.of(environment.python()));
+    PythonInterpreter python = probe.apply(PathCanonicalizer.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     if (!minors.contains(python.name().minor())) {
       boolean isRequested =

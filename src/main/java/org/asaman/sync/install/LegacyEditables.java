@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -28,7 +28,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
   /// An `.egg-link` file. Line 1 is the source folder, and line 2 the path from it to the project.
   record EggLink(Path file, String sourceFolder, Optional<Path> project) {
     String name() {
-      return PrintableText.escape(String.valueOf(file.getFileName()).replace(".egg-link", ""));
+      return DisplayTextSanitizer.escape(String.valueOf(file.getFileName()).replace(".egg-link", ""));
     }
   }
 
@@ -40,7 +40,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
       Optional<Path> source = lines.stream().findFirst().flatMap(PortablePath::parse);
       if (source.filter(Path::isAbsolute).isPresent()) {
         Optional<Path> project =
-            PortablePath.parse(String.join("/", lines)).map(site::resolve).map(RealPath::of);
+            PortablePath.parse(String.join("/", lines)).map(site::resolve).map(PathCanonicalizer::of);
         links.add(new EggLink(file, lines.getFirst(), project));
       }
     }

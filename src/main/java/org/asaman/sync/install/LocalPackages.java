@@ -11,7 +11,7 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -47,10 +47,10 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
     return new LocalPackages(
         (part.noInstallProject() || PackageManager.UV.isProjectLock(request.input()))
             ? Optional.empty()
-            : Optional.of(RealPath.of(request.root())),
+            : Optional.of(PathCanonicalizer.of(request.root())),
         folders.stream()
             .map(folder ->
-                new LocalProjectFolder(RealPath.of(folder.path()), editable && folder.editable()))
+                new LocalProjectFolder(PathCanonicalizer.of(folder.path()), editable && folder.editable()))
             .distinct()
             .toList());
   }
@@ -70,7 +70,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
 
   /// Throws if only the package manager can install the root project, and it is not on `PATH`.
   void requireIfNeeded(EnvironmentAdapter.RootInstaller installer, ProjectEnvironment environment) {
-    Path project = RealPath.of(environment.request().root());
+    Path project = PathCanonicalizer.of(environment.request().root());
     List<LocalProjectFolder> roots =
         folders.stream().filter(folder -> folder.path().equals(project)).toList();
     throwUsageIf(

@@ -12,11 +12,11 @@ import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -24,7 +24,7 @@ import org.asaman.sync.read.SyncRequest;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.
 public record PackageManagerRunner(
-    PackageManager kind, Path program, Path project, ProcessWideBuildContext host) {
+    PackageManager kind, Path program, Path project, SharedBuildResources host) {
   /// Matches the variables that affect the environment's location. pip's variables never do.
   private static final String VARIABLES =
       "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|("
@@ -36,7 +36,7 @@ public record PackageManagerRunner(
 
   /// Returns empty if the package manager is not installed, or if asaman can find the environment
   /// without running it.
-  static Optional<PackageManagerRunner> of(SyncRequest request, ProcessWideBuildContext host) {
+  static Optional<PackageManagerRunner> of(SyncRequest request, SharedBuildResources host) {
     PackageManager kind = request.installer();
     Optional<Path> executable =
         ExecutableSearchPath.of(host.environment()).find(kind.executableName());
@@ -50,8 +50,8 @@ public record PackageManagerRunner(
     Path dotVenv = project.resolve(".venv");
     return List.of(
         TrackedEnvironmentVariables.of(environment).matching(VARIABLES),
-        ExecutableSearchPath.of(environment).find("python").map(RealPath::of),
-        RealPath.of(dotVenv),
+        ExecutableSearchPath.of(environment).find("python").map(PathCanonicalizer::of),
+        PathCanonicalizer.of(dotVenv),
         ProjectDependencyFiles.readPrefix(dotVenv, 4096));
   }
 
@@ -84,7 +84,7 @@ public record PackageManagerRunner(
             host,
             List.of(
                 program,
-                RealPath.of(project),
+                PathCanonicalizer.of(project),
                 FirstPartyProjectDetector.readName(project),
                 state(project, host.environment()),
                 adapter().locationKey(project)),

@@ -3,7 +3,7 @@ package org.asaman.sync.install;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.sync.read.SyncRequest;
 
 /// The virtual environment of a pip project. pip does not manage environments, so asaman never runs
@@ -27,7 +27,7 @@ final class PipEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public Optional<Path> executable(
-      Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
+      Optional<Path> onPath, SyncRequest request, SharedBuildResources host) {
     return Optional.empty();
   }
 

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.SyncRequest;
 
@@ -22,7 +22,7 @@ import org.asaman.sync.read.SyncRequest;
 /// @param tool the package manager, if asaman ran it to find the environment
 public record ProjectEnvironment(
     SyncRequest request, Optional<Path> place, Optional<PackageManagerRunner> tool) {
-  public static ProjectEnvironment find(SyncRequest request, ProcessWideBuildContext host) {
+  public static ProjectEnvironment find(SyncRequest request, SharedBuildResources host) {
     Optional<PackageManagerRunner> tool =
         request.install().flatMap(_ -> PackageManagerRunner.of(request, host));
     Path project = request.root();
@@ -39,7 +39,7 @@ public record ProjectEnvironment(
                             adapter.fallsBackToDotVenv() && FileAccessTracker.exists(folder)));
     return new ProjectEnvironment(
         request,
-        place.map(folder -> RealPath.of(folder).equals(RealPath.of(dotVenv)) ? dotVenv : folder),
+        place.map(folder -> PathCanonicalizer.of(folder).equals(PathCanonicalizer.of(dotVenv)) ? dotVenv : folder),
         tool);
   }
 
@@ -54,7 +54,7 @@ public record ProjectEnvironment(
 
   /// Whether the environment's real path is inside the project. Always false for a uv script.
   boolean isProjectLocal() {
-    return RealPath.of(folder()).startsWith(RealPath.of(request.root()))
+    return PathCanonicalizer.of(folder()).startsWith(PathCanonicalizer.of(request.root()))
         && (request.installer() != PackageManager.UV
             || PackageManager.UV.isProjectLock(request.input()));
   }
@@ -99,7 +99,7 @@ public record ProjectEnvironment(
 
   /// uv creates `CACHEDIR.TAG` first. Other tools first create empty folders and links to Python.
   private boolean isPartlyCreated(Path folder) {
-    try (Stream<Path> files = Files.walk(RealPath.of(folder))) {
+    try (Stream<Path> files = Files.walk(PathCanonicalizer.of(folder))) {
       return FileAccessTracker.isDirectory(folder)
           && ((FileAccessTracker.exists(folder.resolve("CACHEDIR.TAG"))
                   && !FileAccessTracker.exists(folder.resolve("lib")))

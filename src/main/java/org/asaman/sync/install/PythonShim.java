@@ -10,7 +10,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ShellTokenizer;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// A shell script that uv runs instead of the environment's Python. uv starts Python to query its
 /// paths, which would run the `.pth` files of every installed wheel. The script reports the same
@@ -26,7 +26,7 @@ final class PythonShim {
     }
     String bootstrap =
         "import sys; _, sys.executable, sys.prefix, *_, code = sys.argv; sys.exec_prefix = sys.prefix; sys._base_executable = %s; del sys.argv[1:]; exec(code)"
-            .formatted(TomlLiterals.string(python.binary()));
+            .formatted(TomlValueFormatter.string(python.binary()));
     Path prefix = environment.folder().toAbsolutePath().normalize();
     String command =
         Stream.of(python.binary(), "-I", "-S", "-B", "-c", bootstrap, environment.python(), prefix)

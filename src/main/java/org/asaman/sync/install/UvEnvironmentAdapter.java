@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -43,7 +43,7 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public Optional<Path> executable(
-      Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
+      Optional<Path> onPath, SyncRequest request, SharedBuildResources host) {
     // Only preview features, or a file named `.venv`, move the environment from its usual location.
     return UvSettings.of(request.input(), host.environment()).hasPreview()
             || FileAccessTracker.isRegularFile(request.root().resolve(".venv"))

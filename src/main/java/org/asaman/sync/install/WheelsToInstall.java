@@ -20,7 +20,7 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectUrlJson;
@@ -110,10 +110,10 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         ? "they need a newer system, so take the published wheels with "
             + String.join(
                 " ",
-                OnlyBinaryEntry.formatOptions(
+                OnlyBinaryOptionValue.formatOptions(
                     missing.stream()
                         .flatMap(line -> line.project().stream())
-                        .map(OnlyBinaryEntry::of)
+                        .map(OnlyBinaryOptionValue::of)
                         .toList()))
         : "make it with a newer Python, on a system with glibc 2.28 or later";
   }

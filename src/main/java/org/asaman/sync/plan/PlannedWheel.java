@@ -10,12 +10,12 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedWheelValidator;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
@@ -111,7 +111,7 @@ public record PlannedWheel(
   ///
   /// @param strict whether to fail if the index does not list the file of a pinned build tool
   public PackageBuildPlan toBuild(boolean strict) {
-    InstallerConfig installer = target.input().installer();
+    PackageManagerBuildConfig installer = target.input().installer();
     return PackageBuildPlan.of(line, installer.config(), Optional.of(pins(strict)), installer);
   }
 
@@ -134,8 +134,8 @@ public record PlannedWheel(
         line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
   }
 
-  private BuildPinSource.Locked pins(boolean strict) {
-    return new BuildPinSource.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
+  private PinnedVersionsOrigin.Locked pins(boolean strict) {
+    return new PinnedVersionsOrigin.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
   }
 
   /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.

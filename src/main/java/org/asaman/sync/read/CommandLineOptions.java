@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -37,7 +37,7 @@ public record CommandLineOptions(
   private static final int HIGHEST_MINOR = 40;
 
   @Override
-  public InputFileCache files() {
+  public ParsedProjectFileCache files() {
     return planner.inputFiles();
   }
 
@@ -127,9 +127,9 @@ public record CommandLineOptions(
 
   /// Returns the `only-binary` packages, and warns about any that is not a dependency. Such a name
   /// is ignored on the command line, but never removed from the settings.
-  private Set<OnlyBinaryEntry> onlyBinary() {
+  private Set<OnlyBinaryOptionValue> onlyBinary() {
     ProjectConfig settings = request.layout().settings();
-    Set<OnlyBinaryEntry> inTable =
+    Set<OnlyBinaryOptionValue> inTable =
         settings
             .findSyncConfig(request.input())
             .map(SyncCommandConfig::onlyBinary)
@@ -138,12 +138,12 @@ public record CommandLineOptions(
         planner.inputFiles().parse(request.input()).allEntries().stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
-    Set<OnlyBinaryEntry> names = new TreeSet<>(request.build().packages().onlyBinary());
+    Set<OnlyBinaryOptionValue> names = new TreeSet<>(request.build().packages().onlyBinary());
     names.removeIf(name -> settings.onlyBinary().contains(name.name()) && !inTable.contains(name));
-    Set<OnlyBinaryEntry> all = Set.copyOf(names);
+    Set<OnlyBinaryOptionValue> all = Set.copyOf(names);
     names.removeIf(
-        name -> name.scope().isPresent() && all.contains(OnlyBinaryEntry.of(name.name())));
-    for (OnlyBinaryEntry name : names) {
+        name -> name.scope().isPresent() && all.contains(OnlyBinaryOptionValue.of(name.name())));
+    for (OnlyBinaryOptionValue name : names) {
       if (!known.contains(name.name())) {
         warn(
             inTable.contains(name)

@@ -12,7 +12,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.UnselectedPackages;
+import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -142,7 +142,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
 
   /// Tells the user which groups and extras are not built. Throws if that would silently drop
   /// packages that an older asaman version had locked.
-  private void checkSelection(SyncRequest request, UnselectedPackages omissions) {
+  private void checkSelection(SyncRequest request, SkippedDependencyReport omissions) {
     PackageSelection recorded = project.recordedChoice();
     boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
     List<String> dropped =

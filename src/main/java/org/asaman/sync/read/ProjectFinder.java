@@ -17,7 +17,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Finds the lock or requirements files of the project in a folder.
@@ -44,7 +44,7 @@ public final class ProjectFinder {
       }
       if (folders.indexOf(folder) > folders.indexOf(nearest)
           && !new FirstPartyProjectDetector(folder, PackageManager.UV.lockIn(folder))
-              .isInWorkspace(RealPath.of(nearest))) {
+              .isInWorkspace(PathCanonicalizer.of(nearest))) {
         continue;
       }
       List<ProjectLayout> known = in(folder);

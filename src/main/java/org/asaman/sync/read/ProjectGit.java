@@ -10,7 +10,7 @@ import java.util.Map;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Asks git about a project's generated files. Without git or a repository, it finds nothing.
@@ -61,7 +61,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
                     "--format=%H",
                     "-G" + pattern,
                     "--",
-                    RealPath.resolveParent(file).toString()))
+                    PathCanonicalizer.resolveParent(file).toString()))
         .filter(commit -> !commit.isBlank())
         .isPresent();
   }

@@ -8,14 +8,14 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -56,7 +56,7 @@ public record ProjectLayout(
         (source == ChoiceSource.LOCK && root.syncConfigs().isEmpty())
             || InlineScriptMetadata.readForLock(input).isPresent();
     ProjectConfig settings =
-        besideInput ? UnixFileOwnership.readConfigBeside(input) : root.orNewFile();
+        besideInput ? UnixFileOwnership.readConfigBeside(input) : root.orDefaultIfFileMissing();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
@@ -162,7 +162,7 @@ public record ProjectLayout(
   /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
   private PackageSelection choiceInLock() {
     PackageSelection recorded = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
-    InputFileCache files = new InputFileCache(Map.of(), recorded.selection());
+    ParsedProjectFileCache files = new ParsedProjectFileCache(Map.of(), recorded.selection());
     return recorded.isSynced()
         ? recorded
         : files
@@ -197,6 +197,6 @@ public record ProjectLayout(
   }
 
   private static boolean isSame(Path file, Path other) {
-    return RealPath.resolveParent(file).equals(RealPath.resolveParent(other));
+    return PathCanonicalizer.resolveParent(file).equals(PathCanonicalizer.resolveParent(other));
   }
 }

@@ -1,7 +1,7 @@
 package org.asaman.sync.read;
 
 import java.util.List;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 
 /// Gives [ProjectReader] the Pythons, platforms and packages that a command works on.
 public sealed interface ProjectOptions permits CommandLineOptions, SavedOptions {
@@ -12,7 +12,7 @@ public sealed interface ProjectOptions permits CommandLineOptions, SavedOptions 
   SyncRequest request();
 
   /// The parsed files of this run.
-  InputFileCache files();
+  ParsedProjectFileCache files();
 
   /// Makes the choices. The reader calls it after it has opened the project's files.
   BuildMatrix resolve() throws InterruptedException;

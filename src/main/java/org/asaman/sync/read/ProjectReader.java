@@ -13,8 +13,8 @@ import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
@@ -34,7 +34,7 @@ public final class ProjectReader {
   public static SyncProject read(ProjectOptions options) throws InterruptedException {
     ProjectLayout layout = options.request().layout();
     layout.requireOwnFiles();
-    InputFileCache files = options.files();
+    ParsedProjectFileCache files = options.files();
     files.preload(
         layout.input(),
         layout.root(),
@@ -45,7 +45,7 @@ public final class ProjectReader {
     SyncRequest request = matrix.request();
     VerifiedFileIndex listed = verifiedFile(request);
     Map<Release, List<WheelFile>> wheels = wheels(request, listed);
-    InputFileCache.LazyLock lock = files.lockOf(request.input());
+    ParsedProjectFileCache.LazyLock lock = files.lockOf(request.input());
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
     // Only a sync follows this machine's Python, and its settings of pip and uv.
     boolean ignoresMachine = describes || request.verifies();
@@ -139,22 +139,22 @@ public final class ProjectReader {
         Optional.of(lock));
   }
 
-  private static List<LockFreshness.Difference> lockDifferences(
-      SyncRequest request, List<SyncTarget> targets, InputFileCache.LazyLock lock) {
+  private static List<BuildLockStalenessReport.Difference> lockDifferences(
+      SyncRequest request, List<SyncTarget> targets, ParsedProjectFileCache.LazyLock lock) {
     try {
       if (lock.content().get().isEmpty()) {
         return List.of(
-            new LockFreshness.Difference(LockFreshness.Reason.UNREADABLE, "it is missing"));
+            new BuildLockStalenessReport.Difference(BuildLockStalenessReport.Reason.UNREADABLE, "it is missing"));
       }
     } catch (AsamanException e) {
       if (request.locked() || (lock.tryRead().isEmpty() && !request.upgrade().upgradeAll())) {
         throw e;
       }
       return List.of(
-          new LockFreshness.Difference(
-              LockFreshness.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
+          new BuildLockStalenessReport.Difference(
+              BuildLockStalenessReport.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
     }
-    Set<LockFreshness.Difference> differences = new LinkedHashSet<>();
+    Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
     PackageSelection recorded = lock.header().get().selection();
     PackageSelection chosen = request.build().packages();
     // Compare the groups and extras only if the lock records them, which the oldest locks do not.
@@ -166,7 +166,7 @@ public final class ProjectReader {
       String options =
           recorded.options().isEmpty() ? "no options" : String.join(" ", recorded.options());
       differences.add(
-          new LockFreshness.Difference(LockFreshness.Reason.LOCK_OPTIONS, "it records " + options));
+          new BuildLockStalenessReport.Difference(BuildLockStalenessReport.Reason.LOCK_OPTIONS, "it records " + options));
     }
     targets.forEach(target -> differences.addAll(target.status().orElseThrow().differences()));
     return List.copyOf(differences);
@@ -183,7 +183,7 @@ public final class ProjectReader {
     for (SyncTarget target : targets) {
       target
           .status()
-          .map(LockFreshness::entries)
+          .map(BuildLockStalenessReport::entries)
           .orElse(Map.of())
           .forEach((line, entry) -> {
             Release release = entry.release();

@@ -7,20 +7,20 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -77,7 +77,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
 
   /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
   public Optional<PythonInterpreter> uvProgram() {
-    ProcessWideBuildContext host = planner.context();
+    SharedBuildResources host = planner.context();
     return uvPython()
         .filter(name -> RequestedPythonVersion.parse(Path.of(""), name).isEmpty())
         .flatMap(name ->
@@ -91,9 +91,9 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
         .filter(FileAccessTracker::isRegularFile)
         .map(program ->
             PythonInterpreter.probe(
-                RealPath.of(program).toString(),
+                PathCanonicalizer.of(program).toString(),
                 host.environment(),
-                ProcessExecutionContext.HOST,
+                ProgramRunner.HOST,
                 host.hostFileCache()));
   }
 

@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.ApplicableRequirements;
-import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockFreshness;
-import org.asaman.engine.plan.OutputFolderExcluder;
+import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.BuildLockStalenessReport;
+import org.asaman.engine.plan.PackageSourceFilter;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -27,7 +27,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// @param machine this machine's Python, used unless asaman's lock pins one to download
 /// @param host supplies the markers of a system other than Linux
 record RequirementSelector(
-    InputFileCache files, Supplier<LockedInterpreter> machine, Supplier<PythonInterpreter> host) {
+    ParsedProjectFileCache files, Supplier<LockedInterpreter> machine, Supplier<PythonInterpreter> host) {
   private static final int NEWEST_PATCH = 99;
 
   List<SyncTarget> select(SyncRequest request, Optional<MultiTargetBuildLock> lock) {
@@ -35,13 +35,13 @@ record RequirementSelector(
     for (LinuxTargetPlatform platform : request.kind().platforms()) {
       for (String version : request.kind().pythons()) {
         LockedInterpreter python = interpreter(request, version, platform);
-        ApplicableRequirements input = requirements(request, python);
+        RequirementsForInterpreter input = requirements(request, python);
         targets.add(
             new SyncTarget(
                 python,
                 input,
                 python.markers(host),
-                lock.map(pins -> LockFreshness.of(pins, python, input, request.build()))));
+                lock.map(pins -> BuildLockStalenessReport.of(pins, python, input, request.build()))));
       }
     }
     return List.copyOf(targets);
@@ -105,10 +105,10 @@ record RequirementSelector(
         .findFirst();
   }
 
-  private ApplicableRequirements requirements(SyncRequest request, LockedInterpreter python) {
-    ApplicableRequirements input =
+  private RequirementsForInterpreter requirements(SyncRequest request, LockedInterpreter python) {
+    RequirementsForInterpreter input =
         files.select(request.input(), request.build().noHash(), python.markers(host));
-    OutputFolderExcluder folder = new OutputFolderExcluder(request.output(), input.lines());
+    PackageSourceFilter folder = new PackageSourceFilter(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
       if (request.usesTable()
           && line.hashes().isEmpty()

@@ -8,7 +8,7 @@ import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
@@ -22,7 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// @param host this machine's Python, which is started only if a marker needs it
 public record SavedOptions(
-    SyncRequest request, InputFileCache files, Supplier<PythonInterpreter> host)
+    SyncRequest request, ParsedProjectFileCache files, Supplier<PythonInterpreter> host)
     implements ProjectOptions {
   /// Creates the options. `base` supplies the general ones, such as the output folder and the
   /// index.
@@ -42,7 +42,7 @@ public record SavedOptions(
             .withNoHash(noHash);
     return new SavedOptions(
         SyncRequest.of(layout, build, mode),
-        new InputFileCache(variables, choice.selection()),
+        new ParsedProjectFileCache(variables, choice.selection()),
         host);
   }
 

@@ -22,7 +22,7 @@ import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -50,7 +50,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   static SettingsUpdate of(SyncRequest request, Optional<MultiTargetBuildLock> lock) {
     ProjectConfig root = request.layout().rootSettings();
-    Path file = Path.of(root.orNewFile().file());
+    Path file = Path.of(root.orDefaultIfFileMissing().file());
     Optional<SyncCommandConfig> stored = root.findSyncConfig(request.input());
     PackageSettingsFile settings = PackageSettingsFile.withoutTable(file.toString());
     SettingsUpdate update =
@@ -171,7 +171,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   private static String relative(Path file, Path path) {
     return PortablePath.relativize(
-        RealPath.resolveParent(file).resolveSibling(""), RealPath.resolveParent(path));
+        PathCanonicalizer.resolveParent(file).resolveSibling(""), PathCanonicalizer.resolveParent(path));
   }
 
   /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.

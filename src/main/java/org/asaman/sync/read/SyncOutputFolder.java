@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.sync.verified.OutputFormat;
 
@@ -214,7 +214,7 @@ public record SyncOutputFolder(
   }
 
   private static boolean isSamePath(Path first, Path second) {
-    return RealPath.of(first).equals(RealPath.of(second));
+    return PathCanonicalizer.of(first).equals(PathCanonicalizer.of(second));
   }
 
   /// Whether `asaman sync` wrote this folder, as opposed to `asaman build`.
@@ -248,13 +248,13 @@ public record SyncOutputFolder(
                 tables(root).stream().map(SyncCommandConfig::input).filter(Files::isRegularFile),
                 projects.stream().map(ProjectLayout::input))
             .flatMap(input -> Stream.of(OutputFormat.values()).map(format -> format.beside(input)))
-            .map(RealPath::resolveParent)
+            .map(PathCanonicalizer::resolveParent)
             .collect(Collectors.toSet());
     return Stream.concat(
             Stream.of(root), tables(root).stream().map(table -> table.input().resolveSibling("")))
         .flatMap(parent -> verifiedFiles(parent).stream())
         .distinct()
-        .filter(file -> !known.contains(RealPath.resolveParent(file)))
+        .filter(file -> !known.contains(PathCanonicalizer.resolveParent(file)))
         .toList();
   }
 

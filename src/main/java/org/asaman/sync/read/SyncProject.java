@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.Release;
@@ -25,11 +25,11 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param wheels the wheels in the output folder, by name and public version
 public record SyncProject(
     SyncRequest request,
-    InputFileCache files,
+    ParsedProjectFileCache files,
     List<SyncTarget> targets,
     Optional<MultiTargetBuildLock> committedLock,
     Optional<MultiTargetBuildLock> newLock,
-    List<LockFreshness.Difference> outdated,
+    List<BuildLockStalenessReport.Difference> outdated,
     VerifiedFileIndex listed,
     Map<Release, List<WheelFile>> wheels) {
 
@@ -54,7 +54,7 @@ public record SyncProject(
 
   /// Explains why asaman's lock is out of date, with one message for each reason.
   public List<String> lockDifferences() {
-    return outdated.stream().map(LockFreshness.Difference::message).distinct().toList();
+    return outdated.stream().map(BuildLockStalenessReport.Difference::message).distinct().toList();
   }
 
   public List<WheelFile> allWheels() {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockCreatorCommand;
+import org.asaman.engine.lock.file.BuildLockCreatedBy;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.request.BuildDepsMode;
@@ -17,7 +17,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.InlineScriptMetadata;
 
@@ -64,13 +64,13 @@ public record SyncRequest(
   /// Returns a copy with these Pythons, platforms and `only-binary` packages.
   ///
   /// @param inSettings true to save them in the settings, and false to keep them in asaman's lock
-  SyncRequest with(LockOptions newKind, Set<OnlyBinaryEntry> onlyBinary, boolean inSettings) {
+  SyncRequest with(LockOptions newKind, Set<OnlyBinaryOptionValue> onlyBinary, boolean inSettings) {
     BuildSettings settings = build.settings();
     PackageSelection packages =
         new PackageSelection(
             build.packages().selection(),
             onlyBinary,
-            inSettings ? LockCreatorCommand.SYNC : LockCreatorCommand.EARLIER_SYNC,
+            inSettings ? BuildLockCreatedBy.SYNC : BuildLockCreatedBy.EARLIER_SYNC,
             inSettings
                 ? Optional.of(new PackageSelection.SyncSettings(newKind, output()))
                 : Optional.empty());

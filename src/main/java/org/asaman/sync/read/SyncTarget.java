@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.ApplicableRequirements;
-import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
@@ -19,9 +19,9 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param status whether asaman's lock is up to date for them; empty without a readable lock
 public record SyncTarget(
     LockedInterpreter python,
-    ApplicableRequirements input,
+    RequirementsForInterpreter input,
     Map<String, String> markers,
-    Optional<LockFreshness> status) {
+    Optional<BuildLockStalenessReport> status) {
   public PythonBuildTarget key() {
     return python.target();
   }

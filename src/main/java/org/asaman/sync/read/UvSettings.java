@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.packagemanager.IgnoredSettingWarnings;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.packagemanager.UnsupportedSettingDetector;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
@@ -64,7 +64,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
       PackageInstallFilter.defaultGroups(
-              new InputFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS).parse(input))
+              new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS).parse(input))
           .stream()
           .filter(group -> !named.hasGroup(group))
           .forEach(noGroups::add);
@@ -99,7 +99,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       PackageInstallFilter part,
       GroupAndExtraSelection built,
       boolean createsEnvironment) {
-    IgnoredSettingWarnings unapplied = new IgnoredSettingWarnings();
+    UnsupportedSettingDetector unapplied = new UnsupportedSettingDetector();
     BiConsumer<String, String> variable =
         (name, instead) -> unapplied.warn("the environment", name, instead);
     UNFOLLOWED.entrySet().stream()
@@ -110,7 +110,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
             text(name)
                 .flatMap(PortablePath::parse)
                 .filter(
-                    folder -> !RealPath.of(folder).equals(RealPath.of(input.resolveSibling(""))))
+                    folder -> !PathCanonicalizer.of(folder).equals(PathCanonicalizer.of(input.resolveSibling(""))))
                 .isPresent())
         .forEach(name -> variable.accept(name, "go to that folder first"));
     if (isOn("UV_DEV") && !built.hasGroup("dev")) {

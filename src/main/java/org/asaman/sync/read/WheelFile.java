@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -93,7 +93,7 @@ public record WheelFile(
         recorded.map(WheelWithBuildRecord::record),
         recorded.map(wheel -> wheel.record().inputs().lockedInputsDigest()),
         Origin.KEPT,
-        WheelFolder.hasRecord(file));
+        WheelInventory.hasRecord(file));
   }
 
   public WheelName name() {

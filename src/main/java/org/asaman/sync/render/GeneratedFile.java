@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFileCheck;
@@ -129,6 +129,6 @@ public record GeneratedFile(
   }
 
   private static String quote(String line) {
-    return "'" + PrintableText.truncate(PrintableText.escape(line.strip()), LONGEST_QUOTE) + "'";
+    return "'" + DisplayTextSanitizer.truncate(DisplayTextSanitizer.escape(line.strip()), LONGEST_QUOTE) + "'";
   }
 }

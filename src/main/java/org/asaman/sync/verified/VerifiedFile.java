@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Hash;
@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.VersionSpecifierSet;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
 ///
@@ -48,12 +48,12 @@ public record VerifiedFile(
       Release release,
       SortedSet<String> extras,
       Optional<Marker> marker,
-      List<WheelFolder.CheckedWheel> wheels,
+      List<WheelInventory.CheckedWheel> wheels,
       boolean published,
       boolean exact) {
     SortedSet<Hash> hashes() {
       return wheels.stream()
-          .map(WheelFolder.CheckedWheel::hash)
+          .map(WheelInventory.CheckedWheel::hash)
           .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -196,24 +196,24 @@ public record VerifiedFile(
     text.append("lock-version = \"1.0\"\ncreated-by = \"asaman\"\n");
     for (Line line : lines) {
       text.append("\n[[packages]]\n");
-      text.append("name = " + TomlLiterals.string(line.release().name()) + "\n");
-      text.append("version = " + TomlLiterals.string(line.release().version()) + "\n");
+      text.append("name = " + TomlValueFormatter.string(line.release().name()) + "\n");
+      text.append("version = " + TomlValueFormatter.string(line.release().version()) + "\n");
       line.marker()
-          .ifPresent(marker -> text.append("marker = " + TomlLiterals.string(marker) + "\n"));
+          .ifPresent(marker -> text.append("marker = " + TomlValueFormatter.string(marker) + "\n"));
       List<String> wheels =
           line.wheels().stream().map(wheel -> toTomlTable(wheel, folder)).sorted().toList();
-      text.append("wheels = " + TomlLiterals.multilineArray(wheels) + "\n");
+      text.append("wheels = " + TomlValueFormatter.multilineArray(wheels) + "\n");
     }
     return text.toString();
   }
 
-  private static String toTomlTable(WheelFolder.CheckedWheel wheel, Path folder) {
+  private static String toTomlTable(WheelInventory.CheckedWheel wheel, Path folder) {
     Path path = wheel.file().toAbsolutePath().normalize();
     Map<String, String> fields = new LinkedHashMap<>();
-    fields.put("name", TomlLiterals.string(String.valueOf(path.getFileName())));
-    fields.put("path", TomlLiterals.string(PortablePath.relativize(folder, path)));
+    fields.put("name", TomlValueFormatter.string(String.valueOf(path.getFileName())));
+    fields.put("path", TomlValueFormatter.string(PortablePath.relativize(folder, path)));
     fields.put("size", Long.toString(wheel.size()));
-    fields.put("hashes", TomlLiterals.hashes(List.of(wheel.hash())));
-    return TomlLiterals.inlineTable(fields);
+    fields.put("hashes", TomlValueFormatter.hashes(List.of(wheel.hash())));
+    return TomlValueFormatter.inlineTable(fields);
   }
 }

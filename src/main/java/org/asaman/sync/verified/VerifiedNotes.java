@@ -16,12 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 
@@ -55,14 +55,14 @@ public final class VerifiedNotes {
   static String of(GroupAndExtraSelection selection) {
     return selection.toOptions().isEmpty()
         ? ""
-        : OPTIONS + PrintableText.escape(String.join(" ", selection.toOptions())) + "\n";
+        : OPTIONS + DisplayTextSanitizer.escape(String.join(" ", selection.toOptions())) + "\n";
   }
 
   /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.
   ///
   /// @param known the data for the `# wheel:` lines, by file name
   static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
-    Function<WheelFolder.CheckedWheel, Optional<WheelNote>> lookup =
+    Function<WheelInventory.CheckedWheel, Optional<WheelNote>> lookup =
         wheel ->
             Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
                 .filter(note -> note.size() == wheel.size());

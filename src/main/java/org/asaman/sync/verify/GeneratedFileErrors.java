@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -22,7 +22,7 @@ final class GeneratedFileErrors {
   void add(Path file, String problem) {
     results.add(
         VerificationResult.notInPlan(
-            Artifact.named(PrintableText.escape(file.toString())), problem));
+            Artifact.named(DisplayTextSanitizer.escape(file.toString())), problem));
   }
 
   void add(Path file, Problem problem) {
@@ -49,7 +49,7 @@ final class GeneratedFileErrors {
   void addOutdated(Path wheel) {
     results.add(
         VerificationResult.of(
-            Artifact.named(PrintableText.escape(wheel.toString())),
+            Artifact.named(DisplayTextSanitizer.escape(wheel.toString())),
             WheelOutcome.of(
                 Result.UNKNOWN,
                 "is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync",

@@ -23,7 +23,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
@@ -59,7 +59,7 @@ record TrustedRevision(
       Baseline.Earlier copy =
           since
               .get()
-              .atTip(RealPath.resolveParent(input), scratch.path().toAbsolutePath(), listener);
+              .atTip(PathCanonicalizer.resolveParent(input), scratch.path().toAbsolutePath(), listener);
       throwUsageIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
-import org.asaman.engine.build.scheduler.BuildResultHandler;
+import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.sandbox.SandboxKind;
@@ -15,7 +15,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.TargetBuildPlan;
+import org.asaman.engine.service.SingleTargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -102,10 +102,10 @@ final class WheelRebuilds implements BuildPurpose {
   }
 
   @Override
-  public TargetBuildPlan.Destination destination(
+  public SingleTargetBuildPlan.Destination destination(
       SyncPlan plan, SyncTarget target, PythonInterpreter python) {
-    return new TargetBuildPlan.ToVerifier(engine ->
-        new BuildResultHandler<>() {
+    return new SingleTargetBuildPlan.ToVerifier(engine ->
+        new BuildCompletionCallback<>() {
           @Override
           public PackageBuildOutcome onBuilt(BuiltWheel wheel) throws InterruptedException {
             return compare(new Key(target.key(), wheel.source().release()), wheel, engine);

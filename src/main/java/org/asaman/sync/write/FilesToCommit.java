@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncRequest;
@@ -22,7 +22,7 @@ final class FilesToCommit {
       SyncRequest request, List<WheelFile> wheels, Map<String, String> environment) {
     Map<Path, Path> displayed = new LinkedHashMap<>();
     Stream.of(
-            Path.of(request.layout().rootSettings().orNewFile().file()),
+            Path.of(request.layout().rootSettings().orDefaultIfFileMissing().file()),
             request.lockFile(),
             request.verifiedFile())
         .filter(Files::exists)
@@ -30,7 +30,7 @@ final class FilesToCommit {
     for (WheelFile wheel : request.sources().hasWheelhouse() ? List.<WheelFile>of() : wheels) {
       Path file = request.output().resolve(wheel.fileName());
       displayed.put(file, request.output());
-      displayed.put(WheelFolder.recordPath(file), request.output());
+      displayed.put(WheelInventory.recordPath(file), request.output());
     }
     Map<Path, String> ignored =
         new ProjectGit(request.root(), environment).ignored(displayed.keySet());

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.plan.OutputFolderExcluder;
+import org.asaman.engine.plan.PackageSourceFilter;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -57,8 +57,8 @@ record WheelFolderUpdate(
               warnOfReplacing(old, wheel);
             }
           });
-      if (WheelFolder.hasRecord(destination(wheel)) && !hasEqualRecord(wheel)) {
-        changed.add(WheelFolder.recordPath(destination(wheel)));
+      if (WheelInventory.hasRecord(destination(wheel)) && !hasEqualRecord(wheel)) {
+        changed.add(WheelInventory.recordPath(destination(wheel)));
       }
     }
     List<Path> committed = project.request().locked() ? tracked.among(changed) : List.of();
@@ -95,7 +95,7 @@ record WheelFolderUpdate(
     for (WheelFile wheel : outdated) {
       saveCopy(wheel.file());
       try {
-        Files.deleteIfExists(WheelFolder.recordPath(wheel.file()));
+        Files.deleteIfExists(WheelInventory.recordPath(wheel.file()));
         Files.deleteIfExists(wheel.file());
       } catch (IOException e) {
         throw AsamanException.badFile(wheel.file(), "cannot be removed", e, "delete it");
@@ -124,7 +124,7 @@ record WheelFolderUpdate(
       }
     }
     List<Path> strays =
-        StrayFiles.in(new OutputFolderExcluder(output(), project.buildableLines()), names);
+        StrayFiles.in(new PackageSourceFilter(output(), project.buildableLines()), names);
     if (!strays.isEmpty()) {
       log.onEvent(StrayFiles.warning(strays));
     }
@@ -203,7 +203,7 @@ record WheelFolderUpdate(
 
   private Optional<BuildRecord> existingRecord(WheelFile wheel) {
     return ExceptionTranslator.tryGet(
-        () -> BuildRecord.read(WheelFolder.recordPath(destination(wheel))));
+        () -> BuildRecord.read(WheelInventory.recordPath(destination(wheel))));
   }
 
   /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is

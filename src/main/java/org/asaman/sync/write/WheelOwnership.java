@@ -14,15 +14,15 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.plan.LockFreshness;
-import org.asaman.engine.plan.OutputFolderExcluder;
+import org.asaman.engine.plan.BuildLockStalenessReport;
+import org.asaman.engine.plan.PackageSourceFilter;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectGit;
@@ -38,7 +38,7 @@ public final class WheelOwnership {
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
   private final List<BuildLock> locks;
-  private final OutputFolderExcluder folder;
+  private final PackageSourceFilter folder;
   private final CacheStore store;
   private final ProjectGit git;
   private final Map<String, Boolean> inHistory = new HashMap<>();
@@ -56,17 +56,17 @@ public final class WheelOwnership {
                 project.committedLock().stream().flatMap(lock -> lock.locks().stream()),
                 project.targets().stream()
                     .flatMap(target -> target.status().stream())
-                    .map(LockFreshness::lock))
+                    .map(BuildLockStalenessReport::lock))
             .toList();
-    this.folder = new OutputFolderExcluder(request.output(), project.buildableLines());
+    this.folder = new PackageSourceFilter(request.output(), project.buildableLines());
     this.store = engine.store();
     this.git = new ProjectGit(request.root(), engine.environment());
     this.key =
         Digest.ofUtf8(
             "wheels of a lock 2\n"
-                + RealPath.resolveParent(request.lockFile())
+                + PathCanonicalizer.resolveParent(request.lockFile())
                 + "\n"
-                + RealPath.resolveParent(request.output()));
+                + PathCanonicalizer.resolveParent(request.output()));
     this.remembered = store.findText(key).orElse("").lines().collect(Collectors.toSet());
   }
 
@@ -128,7 +128,7 @@ public final class WheelOwnership {
   }
 
   private boolean isDownload(WheelFile wheel) {
-    return origins(wheel).anyMatch(url -> IndexOptions.localPath(url).isEmpty());
+    return origins(wheel).anyMatch(url -> PackageIndexOptions.localPath(url).isEmpty());
   }
 
   /// Whether an earlier sync wrote, or was about to write, the wheel that a record describes.
@@ -168,7 +168,7 @@ public final class WheelOwnership {
     if (wheel.record().isEmpty()) {
       return origins(wheel)
           .anyMatch(url ->
-              IndexOptions.localPath(url)
+              PackageIndexOptions.localPath(url)
                   .map(file ->
                       Files.isRegularFile(file)
                           && !folder.contains(file)
@@ -240,7 +240,7 @@ public final class WheelOwnership {
         .flatMap(folders -> folders)
         .flatMap(parent -> ProjectDependencyFiles.glob(parent, "verified-*.txt").stream())
         .filter(file ->
-            !RealPath.of(file).equals(RealPath.of(request.verifiedFile()))
+            !PathCanonicalizer.of(file).equals(PathCanonicalizer.of(request.verifiedFile()))
                 && ProjectDependencyFiles.readText(file).contains(wheel.digest().hash()))
         .findFirst();
   }

@@ -15,7 +15,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -87,7 +87,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
 
   /// Removes the temporary files of a killed sync, from each folder that a sync writes to.
   private void removeLeftovers(SyncRequest request) throws InterruptedException {
-    Path settings = RealPath.of(Path.of(request.layout().rootSettings().file()));
+    Path settings = PathCanonicalizer.of(Path.of(request.layout().rootSettings().file()));
     for (Path file : List.of(settings, request.lockFile())) {
       boolean _ = StaleTempFileCleaner.removeAll(file.toAbsolutePath().resolveSibling(""));
     }

@@ -37,7 +37,7 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "InstallText|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxDiagnostics|Legacy\\w*|Program",
+              "InstallText|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|Legacy\\w*|Program",
               ""),
           entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
@@ -48,17 +48,17 @@ class HintsTest {
           entry("CanonicaliseCommand", "canonicalize"),
           entry("ReleaseText|RepairOptions|WheelWithBuildRecord|BuildService", "build"),
           entry(
-              "SourceOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageNames|RequirementsBuildPlanner|LocalProjectBuildPlanner",
+              "SourceOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageLookup|RequirementsBuildPlanner|LocalProjectBuildPlanner",
               "build stress"),
           entry("ToolchainPlanner|TargetSystemFactory|ToolchainOption", "build stress lock"),
           entry("RequirementsLocker|LockUpdatePlan|ProblemFormatter", "lock"),
           entry(
-              "ApplicableRequirements|RequirementLine|InputFileCache|BuildPlanner|plan/packagemanager/\\w+",
+              "RequirementsForInterpreter|RequirementLine|ParsedProjectFileCache|BuildPlanner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
           entry(
               "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner",
               "build stress lock serve"),
-          entry("SelectionOptions|UnselectedPackages", "build stress lock bundle verify generate"),
+          entry("SelectionOptions|SkippedDependencyReport", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
           entry("Verifier|InstalledCheck|WheelGroup|Cause|ResultText|AcceptOptions", "verify"),

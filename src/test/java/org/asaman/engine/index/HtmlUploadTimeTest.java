@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HtmlUploadTimeTest {
   @Test
-  void readsOnlyValidUploadTimesFromIndexPage(@TempDir Path folder) throws IOException {
+  void parsesUploadTimesAndIgnoresMalformedOnes(@TempDir Path folder) throws IOException {
     Files.writeString(
         Files.createDirectory(folder.resolve("a")).resolve("index.html"),
         "<a href='a-1.tar.gz' data-upload-time='2024-01-02T03:04:05.678Z'>a-1.tar.gz</a>"

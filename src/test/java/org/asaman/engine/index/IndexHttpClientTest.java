@@ -19,7 +19,7 @@ import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.AsamanException;
@@ -342,7 +342,7 @@ class IndexHttpClientTest {
     IndexConfiguration configuration =
         IndexConfiguration.of(new IndexUrl(remoteUrl))
             .withOptions(
-                new IndexOptions(
+                new PackageIndexOptions(
                     Optional.empty(),
                     List.of(),
                     List.of("packages.example.invalid"),

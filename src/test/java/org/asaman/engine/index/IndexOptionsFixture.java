@@ -3,22 +3,22 @@ package org.asaman.engine.index;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 
 /// Provides index options for tests that pass no `--index-url`.
 public final class IndexOptionsFixture {
-  public static final IndexOptions DEFAULT = withFindLinks();
+  public static final PackageIndexOptions DEFAULT = withFindLinks();
 
   private IndexOptionsFixture() {}
 
-  public static IndexOptions withFindLinks(URI... links) {
-    return new IndexOptions(
+  public static PackageIndexOptions withFindLinks(URI... links) {
+    return new PackageIndexOptions(
         Optional.empty(), List.of(), List.of(), /* noIndex= */ false, List.of(links), List.of());
   }
 
   /// Returns options equivalent to `--no-index --find-links LINK`.
-  static IndexOptions onlyFindLinks(URI... links) {
-    return new IndexOptions(
+  static PackageIndexOptions onlyFindLinks(URI... links) {
+    return new PackageIndexOptions(
         Optional.empty(), List.of(), List.of(), /* noIndex= */ true, List.of(links), List.of());
   }
 }

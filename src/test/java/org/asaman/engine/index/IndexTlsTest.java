@@ -237,7 +237,7 @@ class IndexTlsTest {
   }
 
   @Test
-  void reportsProxy404AsTunnelFailure() throws Exception {
+  void reportsProxyErrorIfHttpConnectReturns404() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("none", 404)) {
       assertThatThrownBy(() ->
               canFindProject(

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -148,7 +148,7 @@ class PackageIndexClientTest {
 
   @Test
   void readsFindLinksFolderWithoutLoadingPipConfig() {
-    IndexOptions options = IndexOptionsFixture.onlyFindLinks(folder.toUri());
+    PackageIndexOptions options = IndexOptionsFixture.onlyFindLinks(folder.toUri());
     PackageIndexClient index =
         new PackageIndexClient(
             options,
@@ -175,7 +175,7 @@ class PackageIndexClientTest {
   }
 
   @Test
-  void rejectsOtherUsersFileInWorldWritableFolder() throws IOException {
+  void rejectsSdistOwnedByAnotherUserInWorldWritableFolder() throws IOException {
     Path otherUsersFile = Files.write(folder.resolve("foo-1.0.tar.gz"), CONTENT);
     Files.write(folder.resolve("bar-1.0.tar.gz"), CONTENT);
     OtherUser.owns(otherUsersFile);
@@ -213,7 +213,7 @@ class PackageIndexClientTest {
   }
 
   private List<DistributionFile> listFindLinksFiles(String location) {
-    IndexOptions options = IndexOptionsFixture.onlyFindLinks(IndexOptions.parseLocation(location));
+    PackageIndexOptions options = IndexOptionsFixture.onlyFindLinks(PackageIndexOptions.parseLocation(location));
     return new PackageIndexClient(
             options, () -> IndexConfiguration.of().withOptions(options), Map.of())
         .findProject(FOO)

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -45,9 +45,9 @@ class PipConfigurationTest {
   }
 
   private static IndexConfiguration load(
-      Path python, Map<String, String> environment, IndexOptions options) {
+      Path python, Map<String, String> environment, PackageIndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
-        .resolve(options, new DefaultIndexUrlSupplier(Needed.uv(), HostFileCache.disabled()));
+        .resolve(options, new DefaultIndexUrlSupplier(Needed.uv(), FileDependentResultCache.disabled()));
   }
 
   private IndexConfiguration loadWithPipConf(String content) throws IOException {
@@ -145,7 +145,7 @@ class PipConfigurationTest {
   }
 
   @Test
-  void ignoresPipConfOfActiveVenvForDebianSystemPython() throws IOException {
+  void ignoresVenvPipConfWhenUsingDebianSystemPython() throws IOException {
     Path debianPrefix = folder.resolve("debian");
     Path activeVenv = folder.resolve("active");
     runCommand(
@@ -197,13 +197,13 @@ class PipConfigurationTest {
 
   @Test
   void userOptionsOverridePipConfiguration() {
-    IndexOptions options =
-        new IndexOptions(
+    PackageIndexOptions options =
+        new PackageIndexOptions(
             Optional.of(IndexUrl.of("http://mine.example/")),
             List.of(IndexUrl.of("http://extra.example/")),
             List.of("mine.example"),
             /* noIndex= */ false,
-            List.of(IndexOptions.parseLocation(folder.toString())),
+            List.of(PackageIndexOptions.parseLocation(folder.toString())),
             List.of());
     IndexConfiguration configuration =
         load(
@@ -239,7 +239,7 @@ class PipConfigurationTest {
   /// Python treats an empty `PYTHONPATH` entry as the working directory. When asaman starts Python
   /// to locate pip's configuration, no module from that directory may run.
   @Test
-  void doesNotImportFromWorkingDirectoryViaPythonpath() throws IOException {
+  void doesNotRunPythonModulesFromWorkingDirectory() throws IOException {
     for (String module : List.of("pip", "json", "encodings")) {
       Path moduleFolder = Files.createDirectory(folder.resolve(module));
       Files.writeString(

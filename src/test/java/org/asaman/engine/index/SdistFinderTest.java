@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Backoff;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -52,8 +52,8 @@ class SdistFinderTest {
   }
 
   private SdistFinder createFinder(Path... findLinks) {
-    IndexOptions options =
-        new IndexOptions(
+    PackageIndexOptions options =
+        new PackageIndexOptions(
             Optional.of(server.index()),
             List.of(),
             List.of(),
@@ -128,7 +128,7 @@ class SdistFinderTest {
   }
 
   @Test
-  void downloadsSdistsToCompareHashesIfIndexListsNone() throws IOException {
+  void findsSdistByHashEvenIfIndexListsNoHashes() throws IOException {
     publish("foo-1.0.tar.gz", NO_HASH).publish("foo-1.0.zip", NO_HASH);
     List<Hash> allowedHashes = List.of(hash("foo-1.0.zip"));
     SdistFinder finder = createFinder();
@@ -141,7 +141,7 @@ class SdistFinderTest {
   }
 
   @Test
-  void reportsHashMismatchIfNoDownloadMatches() {
+  void failsIfNoDownloadedSdistHasPinnedHash() {
     publish("foo-1.0.tar.gz", NO_HASH).publish("foo-1.0.zip", NO_HASH);
     List<Hash> allowedHashes = List.of(hash("x"));
     SdistFinder finder = createFinder();
@@ -153,7 +153,7 @@ class SdistFinderTest {
   }
 
   @Test
-  void downloadsAtMostTenCandidates() {
+  void givesUpAfterTenSdistsWithWrongHash() {
     for (int i = 0; i < 20; i++) {
       publish("foo-1.0" + ".0".repeat(i) + ".tar.gz", NO_HASH);
     }

@@ -23,7 +23,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.ToolchainOptions;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
@@ -52,7 +52,7 @@ final class BuildPlannerTest {
   void createPlanner() {
     planner =
         new BuildPlanner(
-            new ProcessWideBuildContext(
+            new SharedBuildResources(
                 "asaman", Needed.uv(), CacheStore.open(folder.resolve("store")), System.getenv()),
             GroupAndExtraSelection.BUILD_DEFAULTS,
             _ -> {});
@@ -130,13 +130,13 @@ final class BuildPlannerTest {
             .getFirst();
     assertThat(plan.packages())
         .extracting(PackageBuildPlan::pins)
-        .containsExactly(new BuildPinSource.None());
+        .containsExactly(new PinnedVersionsOrigin.None());
     assertThat(plan.system().toolchain()).isEmpty();
     assertThat(plan.system().rootfs()).isEmpty();
   }
 
   @Test
-  void usesPublishedWheelForOnlyBinary() throws IOException {
+  void plansDownloadInsteadOfBuildForOnlyBinaryPackage() throws IOException {
     Files.writeString(folder.resolve("pyproject.toml"), "[tool.asaman]\nonly-binary = ['tiny']\n");
     BuildPlan plan =
         planner.planBuild(request(writeRequirements("plain", TINY_REQUIREMENT))).getFirst();
@@ -154,7 +154,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void rejectsLocksWithDifferentToolchains() throws IOException {
+  void rejectsTwoLockFilesThatRequireDifferentCompilers() throws IOException {
     BuildRequest request =
         request(
             writeLockedRequirements("compilers", TINY_REQUIREMENT),
@@ -164,7 +164,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void readsRequirementsAndLockOnlyOnce() throws IOException {
+  void readsRequirementsFileAndLockFileOnlyOnce() throws IOException {
     Path file = writeLockedRequirements("host", TINY_REQUIREMENT);
     List<PackageBuildPlan> originalPlans = planner.planBuild(request(file)).getFirst().packages();
     Files.writeString(file, "no requirement");
@@ -191,7 +191,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void defaultsToHermeticBuildIfLockFilePinsPython() throws IOException {
+  void usesPythonAndCompilersFromLockFileByDefault() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     assertThat(toolchainPlanner(request(file)).selectHermetic(Optional.empty()))
         .containsExactly(ToolchainRequest.exactly(lockedToolchain(file)));
@@ -209,7 +209,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void hermeticFlagCreatesOnlyMissingBuildLocks() throws IOException {
+  void hermeticFlagCreatesMissingLockFilesButKeepsExistingOnes() throws IOException {
     Path unlockedFile = writeRequirements("plain", TINY_REQUIREMENT);
     BuildRequest request =
         request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));
@@ -221,7 +221,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void keepsToolchainPinsUnlessPythonIsUpgraded() throws IOException {
+  void keepsLockedToolchainVersionsUnlessUserUpgradesPython() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     ToolchainPlanner toolchainPlanner = toolchainPlanner(request(file));
     assertThat(toolchainPlanner.selectForLock(LockUpdateOptions.DEFAULT))
@@ -235,7 +235,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void recoversToolchainSpecFromLockWithMergeConflict() throws IOException {
+  void readsRequestedToolchainFromLockFileDespiteMergeConflict() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     ToolchainSpec spec = lockedToolchain(file).spec();
     Files.writeString(BuildLockFile.pathFor(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);

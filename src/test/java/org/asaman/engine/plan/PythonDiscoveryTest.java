@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ class PythonDiscoveryTest {
         python);
     Map<String, String> environment = Map.of("PATH", "/nowhere", variable, folder.toString());
     assertThat(
-            new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty())
+            new PythonDiscovery(environment, FileDependentResultCache.disabled(), Optional.empty())
                 .findOnePerMinor())
         .map(PythonInterpreter::binary)
         .containsExactly(python);
@@ -46,7 +46,7 @@ class PythonDiscoveryTest {
     Map<String, String> environment = Map.of("PATH", "/nowhere", "HOME", home);
 
     assertThat(
-            new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty()).findAll())
+            new PythonDiscovery(environment, FileDependentResultCache.disabled(), Optional.empty()).findAll())
         .isEmpty();
   }
 }

@@ -2,13 +2,13 @@ package org.asaman.engine.plan;
 
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 
 /// Gives tests in other packages access to the package-private [PythonDiscovery].
 public final class PythonDiscoveryTestHelper {
   private PythonDiscoveryTestHelper() {}
 
-  public static void probeAll(Map<String, String> environment, HostFileCache fileCache) {
+  public static void probeAll(Map<String, String> environment, FileDependentResultCache fileCache) {
     var _ = new PythonDiscovery(environment, fileCache, Optional.empty()).findAll();
   }
 }

@@ -20,12 +20,12 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.PackageIndexArguments;
+import org.asaman.engine.service.request.CommandLineIndexOptions;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
@@ -135,7 +135,7 @@ final class BuildServiceTest {
     for (String content : List.of("added", "other")) {
       Path tool = Files.writeString(findLinks.resolve("tool-1.0.tar.gz"), content);
       Files.setLastModifiedTime(tool, FileTime.fromMillis(0));
-      while (HostFileCache.fingerprint(tool).isEmpty()) {
+      while (FileDependentResultCache.fingerprint(tool).isEmpty()) {
         Thread.sleep(100);
       }
       assertThat(runHitsCache(request)).isFalse();
@@ -144,7 +144,7 @@ final class BuildServiceTest {
   }
 
   @Test
-  void doesNotCacheResultIfFindLinksIsHtmlPage() throws Exception {
+  void doesNotCacheBuildResultIfFindLinksPointsToHtmlFile() throws Exception {
     Path page = Files.writeString(folder.resolve("links.html"), "<html></html>");
     BuildRequest request = sdistRequest(writeSdist("first"), page.toString());
     assertThat(runHitsCache(request)).isFalse();
@@ -152,7 +152,7 @@ final class BuildServiceTest {
   }
 
   @Test
-  void buildsPackageOnceForConcurrentRuns() throws Exception {
+  void concurrentRequestsForSamePackageBuildItOnlyOnce() throws Exception {
     Path requirements = writeRequirements("one", "import time; time.sleep(1)");
     List<Future<BuildResult>> runs = new ArrayList<>();
     try (ExecutorService executor = Executors.newFixedThreadPool(3)) {
@@ -267,7 +267,7 @@ final class BuildServiceTest {
         /* pythons= */ List.of(),
         defaults.sandbox(),
         /* rootfs= */ Optional.empty(),
-        new PackageIndexArguments(
+        new CommandLineIndexOptions(
             /* indexUrl= */ Optional.empty(),
             /* extraIndexes= */ List.of(),
             /* buildRequirementsIndexUrl= */ Optional.empty(),

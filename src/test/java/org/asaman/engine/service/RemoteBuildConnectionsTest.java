@@ -12,7 +12,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.testing.FakeServer;
 import org.asaman.testing.Tls;
 import org.junit.jupiter.api.Test;
@@ -23,9 +23,9 @@ class RemoteBuildConnectionsTest {
 
   private final List<ProgressEvent> events = new ArrayList<>();
 
-  private static ProcessWideBuildContext buildContext(
+  private static SharedBuildResources buildContext(
       CacheStore store, Map<String, String> environment) {
-    return new ProcessWideBuildContext("asaman", Path.of("uv"), store, environment);
+    return new SharedBuildResources("asaman", Path.of("uv"), store, environment);
   }
 
   private boolean canConnect(FakeServer server, Map<String, String> environment) throws Exception {

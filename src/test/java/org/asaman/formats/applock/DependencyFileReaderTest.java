@@ -133,8 +133,8 @@ final class DependencyFileReaderTest {
         .contains("has no group 'docs'; it has dev");
   }
 
-  /// With conflicting extras, `uv.lock` chooses a dependency's version through markers such as
-  /// `extra == 'extra-3-app-old'`.
+  /// The extras `old` and `new` and the group `dev` each require a different version of `idna`.
+  /// `requests` also depends on `idna`, and must get the selected version.
   @ParameterizedTest
   @CsvSource({"'', '', 3.10", "old, '', 3.7", "new, '', 3.10", "'', dev, 3.6"})
   void selectedExtraOrGroupDeterminesVersionOfTransitiveDependency(String extra, String group, String version)
@@ -189,8 +189,8 @@ final class DependencyFileReaderTest {
         .containsExactlyInAnyOrder("idna==3.6", "idna==3.7", "idna==3.10", "requests==2");
   }
 
-  /// A lock may label a package from an index as a workspace member. uv still downloads that
-  /// package, so asaman must not skip it.
+  /// asaman skips workspace members, because they are local code. But `uv.lock` can falsely list an
+  /// index package as a member. uv still downloads that package, so asaman must include it.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -295,7 +295,7 @@ final class DependencyFileReaderTest {
           poetry.lock | x = 1                                                                                | :1:1: has no 'metadata'
           poetry.lock | [metadata]\\nlock-version = "3.0"                                                    | :2:1: poetry.lock of format 3.0 is not known
           """)
-  void reportsLineAndColumnOfLockError(String fileName, String text, String expectedError)
+  void reportsLineAndColumnOfErrorInLockFile(String fileName, String text, String expectedError)
       throws IOException {
     Path file =
         Files.writeString(
@@ -312,7 +312,7 @@ final class DependencyFileReaderTest {
 
   @ParameterizedTest
   @CsvSource({"uv.lock", "pylock.toml", "poetry.lock"})
-  void doesNotCrashOnTruncatedLock(String fileName) throws IOException {
+  void doesNotCrashOnTruncatedLockFile(String fileName) throws IOException {
     String content = Files.readString(copyFixture(fileName));
     for (int end = 0; end < content.length(); end += 211) {
       Path truncatedLock = Files.writeString(folder.resolve(fileName), content.substring(0, end));

@@ -31,7 +31,7 @@ class LockFileFromStdinTest {
   }
 
   @Test
-  void doesNotMistakeRequirementsFileForLock() {
+  void doesNotMistakeRequirementsTxtForLockFile() {
     assertThat(DependencyFileReader.isLock(pipe("version==1\ncontent-hash==2\nlock-version==1\n")))
         .isFalse();
   }

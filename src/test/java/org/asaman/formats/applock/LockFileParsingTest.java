@@ -112,14 +112,14 @@ final class LockFileParsingTest {
     List<RequirementLine> lines = read(lock, INSTALL_SELECTION);
     assertThat(problems).isEmpty();
     assertThat(lines)
-        .map(UnselectedPackages::displayName)
+        .map(SkippedDependencyReport::displayName)
         .containsExactly("good 1", "odd", "repo 2");
     assertThat(lines).map(line -> line.origin().line()).containsExactly(4, 5, 6);
     assertThat(lines.get(1).target()).isInstanceOf(RequirementTarget.Invalid.class);
     assertThat(lines.get(2).target()).isInstanceOf(RequirementTarget.NonIndexDependency.class);
     assertThat(
             LockedPackageSelector.distinctDependencies(DependencyFileReader.readAllEntries(lock)))
-        .map(UnselectedPackages::displayName)
+        .map(SkippedDependencyReport::displayName)
         .containsExactly("good 1", "odd", "repo 2", "win 3");
   }
 
@@ -130,9 +130,9 @@ final class LockFileParsingTest {
             read(
                 write(fileName, LOCKS_BY_FILE_NAME.get(fileName)),
                 GroupAndExtraSelection.BUILD_DEFAULTS))
-        .map(UnselectedPackages::displayName)
-        // In the sample poetry.lock, the package named "repo" is a local folder, so it is not
-        // built.
+        .map(SkippedDependencyReport::displayName)
+        // The sample poetry.lock declares the package "repo" as a local folder, so the reader
+        // leaves it out.
         .isEqualTo(
             fileName.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
     assertThat(problems).singleElement().isInstanceOf(Problem.InvalidInput.class);
@@ -169,7 +169,7 @@ final class LockFileParsingTest {
   }
 
   @Test
-  void assignsSdistsToTheirVersionsInOldPoetryLock() throws IOException {
+  void picksCorrectSdistIfOldPoetryLockHasTwoVersionsOfPackage() throws IOException {
     Path lock =
         write(
             "poetry.lock",
@@ -180,7 +180,7 @@ final class LockFileParsingTest {
             files.a = [{file='A-1.tar.gz', hash='sha256:HASH'}, {file='A-2.tar.gz', hash='sha256:HASH'}]
             """);
     assertThat(read(lock, INSTALL_SELECTION))
-        .map(UnselectedPackages::displayName)
+        .map(SkippedDependencyReport::displayName)
         .containsExactly("a 1", "a 2");
     write(
         "pyproject.toml",

@@ -17,14 +17,16 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A test tool that prints the packages asaman selects from a lock. Reads one JSON query per line
-/// from standard input.
+/// A test program that prints which packages asaman selects from a lock file such as `uv.lock`. It
+/// reads one JSON query per line from standard input.
 ///
-/// `./check lockfiles` compares the output with what uv, Poetry and others select. `bench/locks.py`
-/// measures the speed.
+/// Two scripts run this program. `./check lockfiles` checks that asaman selects the same packages
+/// as uv, Poetry and other tools. `bench/locks.py` is a benchmark.
 public final class LockSelection {
-  /// A request to select packages from a lock file such as `uv.lock`. Requests are read as JSON
-  /// from stdin, so do not rename these fields.
+  /// A request to list the packages that a lock file such as `uv.lock` needs for the given groups
+  /// and extras.
+  ///
+  /// Do not rename these fields: they are the JSON keys.
   ///
   /// @param all true to select all groups and extras
   public record Query(

@@ -54,8 +54,8 @@ class ArchiveDifferentialTest {
     assertThat(listWithPython()).containsExactlyInAnyOrderElementsOf(asamanMembers);
   }
 
-  /// Writes many random mutations of an archive, and deletes those that asaman rejects. Returns one
-  /// line for each member of the remaining archives.
+  /// Writes many randomly corrupted copies of an archive, and keeps only the copies that asaman can
+  /// read. Returns a one-line description of each entry in those copies.
   private List<String> listAcceptedMutants(
       String suffix, byte[] validArchive, UnaryOperator<byte[]> postProcessor) throws IOException {
     List<String> lines = new ArrayList<>();

@@ -71,7 +71,7 @@ class CorruptArchiveTest {
   }
 
   @Test
-  void readsBackRandomFilesFromUncorruptedZip() throws IOException {
+  void roundTripsRandomFilesThroughZip() throws IOException {
     for (long seed = 0; seed < 40; seed++) {
       Random random = new Random(seed);
       TreeMap<String, byte[]> files = new TreeMap<>();

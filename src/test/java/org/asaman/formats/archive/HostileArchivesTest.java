@@ -41,7 +41,7 @@ class HostileArchivesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("corpus")
-  void rejectsArchiveWithExpectedError(HostileArchiveCase archive) throws IOException {
+  void rejectsEachMaliciousArchiveWithSpecificErrorMessage(HostileArchiveCase archive) throws IOException {
     Path file = Files.write(folder.resolve(archive.fileName()), archive.bytes());
 
     long allocatedBefore = THREAD_BEAN.getCurrentThreadAllocatedBytes();

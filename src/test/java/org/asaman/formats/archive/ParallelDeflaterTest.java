@@ -58,7 +58,7 @@ class ParallelDeflaterTest {
   }
 
   @Test
-  void batchedOutputEqualsCompressingEachStreamAlone() throws IOException {
+  void compressingStreamsTogetherOrSeparatelyGivesSameBytes() throws IOException {
     Random random = new Random(3);
     ParallelDeflater deflater = new ParallelDeflater();
     ByteArrayOutputStream batchedOutput = new ByteArrayOutputStream();

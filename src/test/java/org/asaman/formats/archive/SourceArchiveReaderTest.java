@@ -72,7 +72,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void allowsNamesDifferingOnlyInCaseExceptForSymlinks() throws IOException {
+  void allowsFileNameCaseCollisionsUnlessOneIsSymlink() throws IOException {
     assertThatCode(() -> readCaseSensitive(tar().file("p-1/a").file("p-1/A")))
         .doesNotThrowAnyException();
     assertThatCode(() -> readCaseSensitive(tar().file("p-1/a/b").file("p-1/A/b").file("p-1/A/B/c")))
@@ -119,7 +119,7 @@ class SourceArchiveReaderTest {
   /// Each xz block makes the decoder allocate a large dictionary but produces no output, so a limit
   /// on output alone would never trigger.
   @Test
-  void rejectsXzBombOfEmptyBlocks() throws IOException {
+  void rejectsXzArchiveWithTooManyEmptyBlocks() throws IOException {
     Path bomb = folder.resolve("p-1.tar.xz");
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(bomb))) {
       out.write(HexFormat.of().parseHex("fd377a585a000000ff12d941"));
@@ -354,7 +354,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void readsZipThatPythonWroteToPipe() throws Exception {
+  void readsZipWrittenByPythonInStreamingMode() throws Exception {
     Path file = folder.resolve("p-1.zip");
     String script =
         """

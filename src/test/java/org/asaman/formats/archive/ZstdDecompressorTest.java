@@ -39,8 +39,8 @@ class ZstdDecompressorTest {
   private static byte[] decompress(byte[]... parts) throws IOException {
     ByteArrayOutputStream input = new ByteArrayOutputStream();
     Arrays.stream(parts).forEach(input::writeBytes);
-    ArchiveReadContext context =
-        new ArchiveReadContext("layer", ArchiveValidationMode.ROOTFS, RootfsArchiveReader.LIMITS);
+    ArchiveValidationRules context =
+        new ArchiveValidationRules("layer", ArchiveValidationMode.ROOTFS, RootfsArchiveReader.LIMITS);
     try (var in = new ZstdDecompressor(new ByteArrayInputStream(input.toByteArray()), context)) {
       return in.readAllBytes();
     }

@@ -14,7 +14,7 @@ class BuildRecordV1ConverterTest {
   }
 
   @Test
-  void readsSameInputsFromV1AndV2Records() {
+  void convertsV1RecordToEquivalentV2Record() {
     BuildRecord v1Record = BuildRecord.read(sampleRecordFile("91e5e65"));
     BuildRecord v2Record = BuildRecord.read(sampleRecordFile("221d1b6"));
     assertThat(v1Record.inputs()).isEqualTo(v2Record.inputs());
@@ -22,7 +22,7 @@ class BuildRecordV1ConverterTest {
   }
 
   @Test
-  void convertsCompilerCargoAndAuditwheelFields(@TempDir Path folder) throws IOException {
+  void preservesNativeBuildDetailsWhenReadingOldFormat(@TempDir Path folder) throws IOException {
     String nativeFields =
         """
         {"network": true, "toolchain": ["packages: gcc 12", "packages: gcc-doc "],

@@ -45,7 +45,7 @@ final class ConfigReaderTest {
   }
 
   @Test
-  void skipsOwnerCheckIfPyprojectHasNoAsamanSettings() throws IOException {
+  void acceptsPyprojectOwnedByOtherUserIfItHasNoAsamanSettings() throws IOException {
     OtherUser.owns(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
     assertThat(readSettings())
         .isEqualTo(ProjectConfig.empty(folder.resolve("pyproject.toml").toString()));

@@ -127,7 +127,7 @@ final class OssRebuildAttestationTest {
     "Statement/v1, Statement/v0.1, STATEMENT",
     "REBUILT, 3333333333333333333333333333333333333333333333333333333333333333, RESULT"
   })
-  void rejectsWrongArtifactBuilderOrFormat(
+  void rejectsAttestationWithUnexpectedFieldValue(
       String oldText, String replacement, AttestationRejectionReason expectedReason) {
     String build = render(BUILD_TEMPLATE.replace(oldText, replacement), REBUILT_SHA256, "{}");
     assertThatExceptionOfType(AttestationRejectedException.class)
@@ -138,7 +138,7 @@ final class OssRebuildAttestationTest {
   /// OSS Rebuild's `custom_stabilizers` are per-package rules for ignoring differences. They can
   /// hide whole files from the comparison, so such an attestation is not trusted.
   @Test
-  void rejectsAttestationWithCustomIgnoreRules() {
+  void rejectsAttestationWithCustomRulesForIgnoringDifferences() {
     String buildFixJson = "{\"custom_stabilizers\": [{\"reason\": \"x\"}]}";
     assertThatExceptionOfType(AttestationRejectedException.class)
         .isThrownBy(() ->
@@ -165,7 +165,7 @@ final class OssRebuildAttestationTest {
   }
 
   @Test
-  void acceptsOldPayloadTypeUnlessEditedAfterSigning() throws AttestationRejectedException {
+  void acceptsLegacyAttestationFormatButDetectsTampering() throws AttestationRejectedException {
     String legacyType = "https://in-toto.io/Statement/v1";
     String bundle =
         signEnvelope(render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"), legacyType)

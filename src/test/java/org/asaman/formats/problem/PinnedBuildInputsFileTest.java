@@ -15,7 +15,7 @@ final class PinnedBuildInputsFileTest {
     "all.toml, BUNDLE, run asaman lock --upgrade a and asaman bundle",
     "a.json, RECORD_OR_RECIPE, make this file again"
   })
-  void outdatedFileErrorSaysHowToRegenerateIt(
+  void explainsHowToRegenerateOutdatedLockFile(
       Path path, PinnedBuildInputsFile.Kind kind, String expectedHint) {
     assertThat(
             ProblemFormatter.oneLine(

@@ -48,7 +48,7 @@ class InlineScriptMetadataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"environment.yml", "conda-lock.yml", "pixi.lock", "pixi.toml"})
-  void rejectsCondaAndPixiFiles(String name) throws IOException {
+  void rejectsCondaAndPixiDependencyFilesAsUnsupported(String name) throws IOException {
     Path file = Files.createFile(folder.resolve(name));
     assertThatThrownBy(() -> ProjectDependencyFiles.resolveDependencyFile(file))
         .hasMessageContaining("conda or pixi");
@@ -79,7 +79,7 @@ class InlineScriptMetadataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"tool.py", "pyproject.toml", "asaman.toml"})
-  void rejectsSettingsFileEncodedAsUtf16(String name) throws IOException {
+  void rejectsScriptOrTomlFileEncodedAsUtf16(String name) throws IOException {
     Files.writeString(
         folder.resolve(name), "# /// script\n# [tool.asaman]\n# ///\n", StandardCharsets.UTF_16);
     assertThatThrownBy(() -> ConfigReader.readForInput(folder.resolve("tool.py.lock"), _ -> {}))

@@ -4,8 +4,8 @@ import org.asaman.apps.cli.legacy.LegacyPep440;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Compares asaman's parsers with Python's `packaging` library. A query is a JSON request, such as
-/// "parse this version", that `packaging_oracle.py` also answers.
+/// Checks that asaman's parsers give the same results as Python's `packaging` library. Both are
+/// given the same test cases, encoded as JSON.
 final class PypaPackagingComparison {
   private final JsonMapper json = new JsonMapper();
   private final LegacyPep440 pep440Command = new LegacyPep440();
@@ -16,8 +16,9 @@ final class PypaPackagingComparison {
     return json.readTree(pep440Command.answer(query.toString()));
   }
 
-  /// Returns true if asaman and Python's `packaging` library gave the same result. Where asaman is
-  /// deliberately stricter, returns true if asaman gave an error.
+  /// Returns true if asaman's result (`actual`) agrees with that of Python's `packaging` library
+  /// (`expected`). asaman deliberately rejects some inputs that `packaging` accepts. For those
+  /// inputs, `actual` must be an error.
   static boolean matchesPackaging(JsonNode query, JsonNode expected, JsonNode actual) {
     // The `packaging` library accepts invalid project names such as `foo_`, and returns `foo-`.
     // asaman rejects such names, as package indexes do.
@@ -27,8 +28,8 @@ final class PypaPackagingComparison {
         : actual.has("error");
   }
 
-  /// Returns true if the query's wheel file name is unsafe or has an invalid project name. asaman
-  /// deliberately rejects both.
+  /// Returns true for a wheel file name that asaman rejects even if Python's `packaging` accepts
+  /// it. Such a name has a path separator, a control character or an invalid project name.
   private static boolean isDeliberatelyRejected(JsonNode query) {
     String fileName = query.path("f").asString("a");
     String project = fileName.replaceFirst("-.*", "");

@@ -29,7 +29,7 @@ class RequirementTest {
   }
 
   @Test
-  void appliesOnlyIfMarkerMatches() {
+  void requirementAppliesOnlyIfItsEnvironmentMarkerIsTrue() {
     Requirement posixOnly = Requirement.parse("a; os_name == 'posix'");
     assertThat(posixOnly.appliesTo(Map.of("os_name", "posix"), Set.of())).isTrue();
     assertThat(posixOnly.appliesTo(Map.of("os_name", "nt"), Set.of())).isFalse();

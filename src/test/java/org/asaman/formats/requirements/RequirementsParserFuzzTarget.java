@@ -18,10 +18,10 @@ public final class RequirementsParserFuzzTarget {
 
   private RequirementsParserFuzzTarget() {}
 
-  /// Asserts that asaman and Python's `packaging` library parse `data` the same way.
+  /// Asserts that asaman and Python's `packaging` library parse `data` the same way. Both parsers
+  /// receive the JSON query `{"op": operation, field: data}`.
   ///
-  /// @param operation what to parse `data` as, such as `version` or `marker`
-  /// @param field the JSON key under which `packaging_oracle.py` expects `data`
+  /// @param operation the parser to run, such as `version` or `marker`
   public static void compareWithPackaging(String operation, String field, byte[] data)
       throws IOException {
     ObjectNode query = JsonMapper.shared().createObjectNode();

@@ -60,7 +60,7 @@ class RequirementsReaderTest {
   /// The first `-r` path is quoted because, as in pip, Windows backslashes are lost outside quotes.
   @ParameterizedTest
   @EnumSource
-  void resolvesPathsOnEveryOperatingSystem(PathStyle style) throws IOException {
+  void resolvesWindowsAndUnixPathsInRequirementsFile(PathStyle style) throws IOException {
     Path root = style.newFolder();
     String separator = root.getFileSystem().getSeparator();
     Path subfolder = Files.createDirectory(root.resolve("sub"));
@@ -161,7 +161,7 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void intersectsRequirementAndConstraintHashes() throws IOException {
+  void keepsOnlyHashesListedInBothRequirementAndConstraint() throws IOException {
     write("r.txt", "-c c.txt\nfoo==1 --hash=sha256:" + HASH_A + " --hash=sha256:" + HASH_B + "\n");
     write("c.txt", "foo --hash=sha256:" + HASH_B + "\n");
     assertThat(read().applicableLines(POSIX).getFirst().hashes())

@@ -18,8 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
 record RequirementsToJsonConverter(Path folder) {
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Moves the constraints to the end of pip's result. pip mixes them with the requirements, while
-  /// asaman keeps two lists.
+  /// Reorders the lines that pip parsed: requirements first, then constraints. asaman uses this
+  /// order, so the two parsers' results can then be compared.
   static JsonNode moveConstraintsLast(JsonNode pipResult) {
     List<JsonNode> lines =
         pipResult

@@ -34,7 +34,7 @@ final class FileAccessTrackerTest {
   }
 
   @Test
-  void readsWholeFileAfterEarlierPartialRead() throws IOException {
+  void partialReadDoesNotTruncateLaterReadOfSameFile() throws IOException {
     Path file = Files.writeString(folder.resolve("lock"), "whole");
     assertThat(
             FileAccessTracker.run(() ->
@@ -44,7 +44,7 @@ final class FileAccessTrackerTest {
   }
 
   @Test
-  void tracksMissingFiles() {
+  void recordsAccessToFileThatDoesNotExist() {
     Path missingFile = folder.resolve("uv.toml");
     assertThat(
             FileAccessTracker.<List<Path>, RuntimeException>run(() -> {

@@ -30,7 +30,7 @@ final class TomlCommentCollapserTest {
   }
 
   @Test
-  void restoresLineNumbersInsideErrorMessages() {
+  void errorMessagesUseLineNumbersOfOriginalFile() {
     assertThatThrownBy(() ->
             TomlTableReader.parse(
                 "file", COMMENT_BLOCK + "a = 1\n" + COMMENT_BLOCK + "a = 2\n", ""))
@@ -55,7 +55,7 @@ final class TomlCommentCollapserTest {
   }
 
   @Test
-  void writesNoPlaceholdersForCollapsedComments() {
+  void internalCommentPlaceholdersDoNotLeakIntoWrittenToml() {
     String text =
         TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]", "")
             .toToml(Set.of("a"), Set.of());

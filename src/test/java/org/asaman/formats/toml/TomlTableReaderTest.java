@@ -23,8 +23,8 @@ class TomlTableReaderTest {
     return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining());
   }
 
-  /// In each template, the text between the two `|` characters is repeated, with `@` replaced by
-  /// the repetition index.
+  /// Each template expands to a large document. The part between the `|` characters is repeated
+  /// many times, and `@` is a counter. For example, `|k@,|` becomes `k0,k1,k2,...`.
   @ParameterizedTest
   @ValueSource(
       strings = {

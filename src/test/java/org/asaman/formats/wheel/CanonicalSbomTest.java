@@ -74,7 +74,7 @@ final class CanonicalSbomTest {
   }
 
   @Test
-  void rewritesPathsConsistentlyInCrossReferences() {
+  void makesBuildPathsRelativeInAllComponentReferences() {
     assertThat(canonicalText(SAMPLE_SBOM))
         .contains("\"timestamp\":\"2011-06-29T20:23:37Z\"")
         .contains("\"bom-ref\":\"path+file:.#demo@1.0\"")
@@ -142,14 +142,14 @@ final class CanonicalSbomTest {
   }
 
   @Test
-  void skipsDeeplyNestedJsonAndInvalidUtf8() {
+  void doesNotRewriteSbomWithDeepNestingOrInvalidUtf8() {
     String deeplyNestedJson = "{\"bomFormat\": \"CycloneDX\", \"x\": " + "[".repeat(100_000);
     assertThat(CanonicalSbom.canonicalize(deeplyNestedJson.getBytes(UTF_8), EPOCH)).isEmpty();
     assertThat(CanonicalSbom.canonicalize(new byte[] {(byte) 0xff}, EPOCH)).isEmpty();
   }
 
   @Test
-  void rewritesSbomInWheelAndReportsChange(@TempDir Path folder) throws IOException {
+  void repackingWheelNormalizesItsSbomAndReportsThat(@TempDir Path folder) throws IOException {
     CanonicalWheel wheel =
         writeCanonical(
             new TestWheelBuilder().file(SBOM_PATH, SAMPLE_SBOM).writeTo(folder), folder, "one");
@@ -159,13 +159,13 @@ final class CanonicalSbomTest {
     assertThat(secondPass.changes()).isEmpty();
     assertThat(wheel.changes())
         .contains(
-            new WheelRepackChange(
+            new WheelNormalizationNote(
                 "sbom",
                 "wrote the SBOM "
                     + SBOM_PATH
                     + " canonically: its time, paths of the build, its serial number, order and"
                     + " white space"),
-            new WheelRepackChange(
+            new WheelNormalizationNote(
                 "record", "rewrote RECORD: lines sorted, hashes of rewritten files"));
     try (ValidatedWheel writtenWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       ZipMember member =

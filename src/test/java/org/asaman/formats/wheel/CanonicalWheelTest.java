@@ -65,7 +65,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void matchesGoldenDigest() throws IOException {
+  void repackedWheelHasExpectedSha256() throws IOException {
     CanonicalWheel wheel = canonicalize(new TestWheelBuilder());
 
     assertThat(wheel.digest()).isEqualTo(Digest.of(Files.readAllBytes(wheel.file())));
@@ -133,7 +133,8 @@ class CanonicalWheelTest {
     TestWheelBuilder builder =
         complexWheel().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
     for (int i = 0; i < 4; i++) {
-      // ValidatedWheel caches only 8 MiB, so two of these fit.
+      // Only two of these four 3 MiB files fit into ValidatedWheel's 8 MiB cache, so the test
+      // covers both cached and uncached files.
       byte[] content = new byte[3 << 20];
       new Random(i).nextBytes(content);
       Arrays.fill(content, 1000, 2 << 20, (byte) i);
@@ -171,7 +172,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void writesSameBytesHoweverInputWasZipped() throws Exception {
+  void producesIdenticalOutputForDifferentlyZippedWheels() throws Exception {
     Path wheel = complexWheel().writeTo(folder);
     Path variantsFolder = folder.resolve("others");
     assertThat(
@@ -210,7 +211,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void zipWithDataDescriptorsViolatesIndexUploadRules() throws Exception {
+  void pypiUploadCheckRejectsZipWithDataDescriptors() throws Exception {
     Path wheel = folder.resolve(TestWheelBuilder.FILE_NAME);
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(wheel))) {
       out.putNextEntry(new ZipEntry("demo/__init__.py"));
@@ -266,7 +267,7 @@ class CanonicalWheelTest {
 
     assertThat(wheel.changes())
         .contains(
-            new WheelRepackChange(
+            new WheelNormalizationNote(
                 "signatures",
                 "left out 1 signature of the old RECORD: demo-1.0.dist-info/RECORD.jws"));
     assertThat(readMembers(wheel))
@@ -275,7 +276,7 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void writesSingleFileReadableOnlyByOwner() throws IOException {
+  void writesWheelWithMode600AndLeavesNoTempFiles() throws IOException {
     CanonicalWheel wheel = canonicalize(complexWheel());
 
     try (Stream<Path> files = Files.list(wheel.file().getParent())) {

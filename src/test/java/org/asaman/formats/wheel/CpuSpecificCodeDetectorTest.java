@@ -48,7 +48,7 @@ final class CpuSpecificCodeDetectorTest {
   }
 
   @Test
-  void detectsCpuFlagOnlyInElfFilesBuiltByGcc() throws IOException {
+  void detectsMarchOptionOnlyInElfFilesBuiltByGcc() throws IOException {
     String producer = "GNU C17 12 --param=l1-cache-size=48 -march=znver3\0";
     assertThat(detect("\u007fELF" + producer)).contains("-march=znver3");
     assertThat(detect("\u007fELFGGNU GNU " + producer)).contains("-march=znver3");

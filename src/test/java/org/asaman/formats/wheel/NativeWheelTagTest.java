@@ -40,7 +40,7 @@ final class NativeWheelTagTest {
     "pp310-pypy310_pp73-linux_x86_64",
     "cp310-abi3-musllinux_1_2_x86_64"
   })
-  void acceptsCommonNativeTags(String tag) {
+  void acceptsWheelsWithCommonPlatformSpecificTags(String tag) {
     try (ValidatedWheel wheel = open(tag, "", "Tag: " + tag + "\n")) {
       assertThat(wheel.isPure()).isFalse();
       assertThat(wheel.name().tags()).extracting(WheelTag::toString).containsExactly(tag);
@@ -48,7 +48,7 @@ final class NativeWheelTagTest {
   }
 
   @Test
-  void rejectsWheelIfFileNameIsFreeThreadedButMetadataIsNot() {
+  void rejectsDifferentAbiTagsInFileNameAndMetadata() {
     assertThatThrownBy(
             () -> open("cp313-cp313t-linux_x86_64", "", "Tag: cp313-cp313-linux_x86_64\n").close())
         .isInstanceOf(AsamanException.class);

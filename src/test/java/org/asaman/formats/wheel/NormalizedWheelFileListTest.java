@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class NormalizedWheelFileListTest {
   @Test
-  void acceptsUncompressedFileInPlaceOfGzippedFile() {
+  void ignoresMissingGzFileIfWheelHasUncompressedVersion() {
     NormalizedWheelFileList publishedWheel =
         NormalizedWheelFileList.of(List.of("demo/a.json.gz", "demo/b.json.gz"));
 
@@ -27,7 +27,7 @@ final class NormalizedWheelFileListTest {
   }
 
   @Test
-  void ignoresMissingInitFileUnderIncludesFolder() {
+  void wheelComparisonIgnoresInitPyInHeaderFolders() {
     NormalizedWheelFileList publishedWheel =
         NormalizedWheelFileList.of(
             List.of("lxml/includes/libxml/__init__.py", "lxml/html/__init__.py"));

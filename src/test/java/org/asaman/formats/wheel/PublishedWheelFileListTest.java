@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class PublishedWheelFileListTest {
   @Test
-  void listsLibrariesBundledOnlyInPublishedWheel() {
+  void findsSharedLibrariesMissingFromRebuiltWheel() {
     PublishedWheelFileList publishedPaths =
         new PublishedWheelFileList(
             Stream.of(

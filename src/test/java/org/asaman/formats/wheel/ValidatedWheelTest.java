@@ -77,7 +77,7 @@ class ValidatedWheelTest {
   }
 
   @Test
-  void acceptsOtherSpellingOfExpectedNameAndVersion() {
+  void normalizesNameAndVersionBeforeComparingThem() {
     try (ValidatedWheel wheel = open(new TestWheelBuilder())) {
       wheel.requireRelease(ProjectName.of("DEMO"), Version.parse("1.0.0"));
     }

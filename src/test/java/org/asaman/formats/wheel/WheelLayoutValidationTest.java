@@ -49,14 +49,14 @@ class WheelLayoutValidationTest {
   }
 
   @Test
-  void rejectsEmptySecondDistInfo() {
+  void rejectsSecondDistInfoFolderEvenIfEmpty() {
     assertThat(validationErrors(new TestWheelBuilder().folder("evil-1.0.dist-info")))
         .containsExactly(
             "has more than one .dist-info folder: demo-1.0.dist-info, evil-1.0.dist-info");
   }
 
   @Test
-  void rejectsUpperCaseSecondDistInfo() {
+  void rejectsExtraDistInfoFolderEvenIfNameIsUpperCase() {
     assertThat(validationErrors(new TestWheelBuilder().file("evil-1.0.DIST-INFO/METADATA", "")))
         .containsExactly(
             "has more than one .dist-info folder: demo-1.0.dist-info, evil-1.0.DIST-INFO");
@@ -97,7 +97,7 @@ class WheelLayoutValidationTest {
   }
 
   @Test
-  void rejectsFolderInPlaceOfMetadata() {
+  void rejectsWheelWhoseMetadataFileIsADirectory() {
     assertThat(
             validationErrors(
                 new TestWheelBuilder()
@@ -135,7 +135,7 @@ class WheelLayoutValidationTest {
   }
 
   @Test
-  void allowsPathsDifferingInCaseOnlyInLinuxWheels() {
+  void rejectsFileNameCaseCollisionsExceptInLinuxWheels() {
     Path wheel = new TestWheelBuilder().file("demo/__INIT__.py", "").writeTo(folder);
     assertThat(WheelValidationErrors.collect(wheel))
         .singleElement()
@@ -157,7 +157,7 @@ class WheelLayoutValidationTest {
   }
 
   @Test
-  void rejectsDataFolderOfAnotherVersion() {
+  void rejectsDataFolderWithWrongVersionInName() {
     assertThat(validationErrors(new TestWheelBuilder().file("demo-2.0.data/purelib/x.py", "")))
         .containsExactly(
             "demo-2.0.data/purelib/x.py: lies in a .data folder that is not this wheel's");
@@ -172,13 +172,13 @@ class WheelLayoutValidationTest {
   }
 
   @Test
-  void rejectsFileInPlaceOfDataSubfolder() {
+  void rejectsRegularFileNamedScriptsInDataFolder() {
     assertThat(validationErrors(new TestWheelBuilder().file("demo-1.0.data/scripts", "")))
         .containsExactly("demo-1.0.data/scripts: takes the place of a folder of .data");
   }
 
   @Test
-  void rejectsFileInPlaceOfDataFolder() {
+  void rejectsRegularFileNamedLikeWheelDataFolder() {
     assertThat(validationErrors(new TestWheelBuilder().file("demo-1.0.data", "")))
         .containsExactly("demo-1.0.data: takes the place of a folder of .data");
   }

@@ -143,7 +143,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsFewerTagsThanInFileName() {
+  void rejectsMetadataWithFewerTagsThanFileName() {
     TestWheelBuilder wheel = new TestWheelBuilder().named("demo-1.0-py2.py3-none-any.whl");
     assertThat(validationErrors(wheel))
         .containsExactly(
@@ -172,7 +172,7 @@ class WheelMetadataValidationTest {
     }
   }
 
-  /// Each `Tag` line is below the limit of 10,000 tags, but together they exceed it.
+  /// The limit of 10,000 tags applies to the whole WHEEL file, not to each line.
   @Test
   void rejectsTooManyTags() {
     String compressedTagLine = "Tag: " + "a.".repeat(20) + "a-none-any\n";
@@ -195,19 +195,19 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsBuildTagMissingFromFileName() {
+  void rejectsBuildTagInMetadataButNotInFileName() {
     assertThat(wheelFileErrors(WHEEL + "Build: 1\n"))
         .containsExactly(WHEEL_PATH + ": gives as build number 1, but the file name says none");
   }
 
   @Test
-  void rejectsBuildTagMissingFromWheelMetadata() {
+  void rejectsBuildTagInFileNameButNotInMetadata() {
     assertThat(validationErrors(new TestWheelBuilder().named("demo-1.0-1a-py3-none-any.whl")))
         .containsExactly(WHEEL_PATH + ": gives as build number none, but the file name says 1a");
   }
 
   @Test
-  void acceptsMatchingBuildTag() {
+  void acceptsBuildTagThatMatchesFileName() {
     TestWheelBuilder wheel =
         new TestWheelBuilder()
             .named("demo-1.0-1a-py3-none-any.whl")
@@ -235,7 +235,7 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsNonBooleanRootIsPurelib() {
+  void rejectsPurelibFieldThatIsNeitherTrueNorFalse() {
     assertThat(wheelFileErrors(WHEEL.replace("true", "perhaps")))
         .containsExactly(WHEEL_PATH + ": Root-Is-Purelib is 'perhaps', neither true nor false");
   }
@@ -283,13 +283,13 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsScriptPathTraversalOnIndentedLine() {
+  void rejectsPathTraversalInIndentedEntryPoint() {
     assertThat(entryPointErrors("[console_scripts]\na = demo:main\n  ../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script '../b': not a file name");
   }
 
   @Test
-  void rejectsScriptPathTraversalAfterUnicodeLineBreak() {
+  void rejectsUnsafeScriptNameHiddenByUnicodeLineBreak() {
     assertThat(entryPointErrors("[console_scripts]\na = demo:main\u0085../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script '../b': not a file name");
   }
@@ -301,13 +301,13 @@ class WheelMetadataValidationTest {
   }
 
   @Test
-  void rejectsPathTraversalEvenIfSectionHeaderHasExtraBrackets() {
+  void rejectsPathTraversalInDoubleBracketedConsoleScriptsSection() {
     assertThat(entryPointErrors("[[console_scripts]]\n../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script '../b': not a file name");
   }
 
   @Test
-  void rejectsScriptPathTraversalHiddenInComment() {
+  void rejectsPathTraversalInEntryPointThatLooksLikeComment() {
     assertThat(entryPointErrors("[console_scripts]\n;/../b = demo:main\n"))
         .containsExactly(ENTRY_POINTS_PATH + ": names a script ';/../b': not a file name");
   }

@@ -63,7 +63,7 @@ class WheelRecordValidationTest {
   }
 
   @Test
-  void rejectsEntryForFolder() {
+  void rejectsRecordThatListsDirectory() {
     TestWheelBuilder wheel =
         wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + "demo/,,\n").folder("demo");
     assertThat(validationErrors(wheel))
@@ -245,13 +245,13 @@ class WheelRecordValidationTest {
   }
 
   @Test
-  void rejectsQuoteInUnquotedField() {
+  void rejectsStrayQuoteInsideCsvField() {
     assertThat(validationErrors(wheelWithRecordEdit(MODULE + ",", "de\"mo\"/__init__.py,")))
         .containsExactly(RECORD + ": line 1: a quote within an unquoted field");
   }
 
   @Test
-  void rejectsTextAfterClosingQuote() {
+  void rejectsCsvFieldWithTextAfterClosingQuote() {
     assertThat(validationErrors(wheelWithRecordEdit(MODULE + ",", "\"demo\"/__init__.py,")))
         .containsExactly(
             RECORD + ": line 1: text after a closing quote, or a bare carriage return");
@@ -301,7 +301,7 @@ class WheelRecordValidationTest {
   }
 
   @Test
-  void rejectsRecordThatListsHashOfItsOwnSignature() {
+  void rejectsRecordRowWithHashForSignatureFile() {
     TestWheelBuilder wheel =
         wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + recordLine(RECORD + ".jws", "{}"))
             .file(RECORD + ".jws", "{}");

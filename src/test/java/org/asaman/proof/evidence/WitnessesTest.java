@@ -17,7 +17,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.evidence.InTotoStatement;
@@ -246,7 +246,7 @@ final class WitnessesTest {
                 Path.of("pyproject.toml"),
                 Optional.empty(),
                 Optional.empty(),
-                InstallerConfig.NONE)));
+                PackageManagerBuildConfig.NONE)));
   }
 
   private Witnesses witnesses(int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {

@@ -14,7 +14,7 @@ import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.policy.Policy;
 import org.asaman.proof.policy.Projects;
@@ -29,7 +29,7 @@ public final class AcceptedFiles {
   static Projects read(VerifyTargets targets, Path settings, Policy policy) {
     Map<Path, List<Path>> inputs = new LinkedHashMap<>();
     for (Path input : targets.files.isEmpty() ? List.of(settings) : targets.files) {
-      inputs.computeIfAbsent(RealPath.of(of(input)), _ -> new ArrayList<>()).add(input);
+      inputs.computeIfAbsent(PathCanonicalizer.of(of(input)), _ -> new ArrayList<>()).add(input);
     }
     return new Projects(
         policy,

@@ -24,7 +24,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.ValidatedWheel;
-import org.asaman.formats.wheel.WheelRepackChange;
+import org.asaman.formats.wheel.WheelNormalizationNote;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -178,7 +178,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
       return new Form(
           written.file(),
           written.digest(),
-          written.changes().stream().map(WheelRepackChange::sentence).toList());
+          written.changes().stream().map(WheelNormalizationNote::sentence).toList());
     }
   }
 

@@ -20,7 +20,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.OutputFolderLayout;
-import org.asaman.engine.service.request.PackageIndexArguments;
+import org.asaman.engine.service.request.CommandLineIndexOptions;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -282,7 +282,7 @@ public final class CommonOptions {
         pythons,
         sandbox,
         root,
-        new PackageIndexArguments(
+        new CommandLineIndexOptions(
             indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex, ownPort),
         servers,
         what.packages.of(what.requirements));

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -173,7 +173,7 @@ public final class GenerateCommand extends ProgramCommand {
     GroupAndExtraSelection named = selection.over(stored, requirements);
     return noDev
         ? PackageInstallFilter.WITHOUT_DEV.effectiveSelection(
-            new InputFileCache(console.environment(), named).parse(input), named)
+            new ParsedProjectFileCache(console.environment(), named).parse(input), named)
         : named;
   }
 

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.ExceptionTranslator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,7 +35,7 @@ final class PackageOptions {
             files.size() == 1
                 ? PackageSelection.readFor(files.getFirst())
                 : PackageSelection.DEFAULT);
-    Set<OnlyBinaryEntry> published = new TreeSet<>();
+    Set<OnlyBinaryOptionValue> published = new TreeSet<>();
     for (String text : SelectionOptions.names(onlyBinary)) {
       published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: ", ""));
     }
@@ -45,8 +45,8 @@ final class PackageOptions {
     return before.with(selection.over(before.selection(), files), published);
   }
 
-  private static OnlyBinaryEntry parse(String text) {
-    OnlyBinaryEntry taken = OnlyBinaryEntry.parse(text);
+  private static OnlyBinaryOptionValue parse(String text) {
+    OnlyBinaryOptionValue taken = OnlyBinaryOptionValue.parse(text);
     Optional<LinuxTargetPlatform> _ = taken.platform().map(LinuxTargetPlatform::parse);
     return taken;
   }

@@ -16,7 +16,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildDepsMode;
@@ -251,12 +251,12 @@ public final class SyncCommand extends ProgramCommand {
   static URI wheelhouse(String text) {
     URI address =
         ExceptionTranslator.parseArgument(
-            () -> IndexOptions.parseLocation(text),
+            () -> PackageIndexOptions.parseLocation(text),
             "--wheels-from: ",
             "name an index, a folder or an address");
     // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
     throwUsageIf(
-        IndexOptions.localPath(address)
+        PackageIndexOptions.localPath(address)
             .filter(path ->
                 !SecretRedactor.redact(text).equals(text)
                     || (text.contains("?") && Files.notExists(path)))

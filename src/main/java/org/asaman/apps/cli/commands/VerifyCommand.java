@@ -22,7 +22,7 @@ import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
-import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.build.output.WheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.BuildService;
@@ -34,7 +34,7 @@ import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.evidence.EvidenceFolder;
@@ -219,7 +219,7 @@ public class VerifyCommand extends ProgramCommand {
     Set<Path> seen = new HashSet<>();
     return folders.get().values().stream()
         .flatMap(List::stream)
-        .filter(one -> seen.add(RealPath.of(one.folder())))
+        .filter(one -> seen.add(PathCanonicalizer.of(one.folder())))
         .toList();
   }
 
@@ -309,7 +309,7 @@ public class VerifyCommand extends ProgramCommand {
         Stream.of(HostedWheels.Kind.values())
             .filter(one -> one.name().equalsIgnoreCase(wheels))
             .findFirst();
-    Optional<WheelFolder> ours =
+    Optional<WheelInventory> ours =
         kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(named));
     Optional<Baseline> baseline =
         since.baseline(
@@ -420,7 +420,7 @@ public class VerifyCommand extends ProgramCommand {
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private WheelFolder ownWheels(VerifyTargets named) {
+  private WheelInventory ownWheels(VerifyTargets named) {
     throwUsageIf(
         !Files.isDirectory(Path.of(wheels)),
         "--wheels " + wheels + " is neither a folder nor best, pure or native",
@@ -441,7 +441,7 @@ public class VerifyCommand extends ProgramCommand {
             || recipes.isPresent(),
         "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
         "to check the wheels themselves, name their folder in another run");
-    return WheelFolder.scan(
+    return WheelInventory.scan(
         Path.of(wheels),
         named.environments.getFirst().root(),
         VerifiedNotes.noted(

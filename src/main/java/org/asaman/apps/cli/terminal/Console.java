@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.asaman.apps.report.ReportJson;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
@@ -69,7 +69,7 @@ public final class Console {
   /// A line without what a terminal or a CI system would obey.
   static String printable(String line) {
     return COMMAND
-        .matcher(PrintableText.escape(line))
+        .matcher(DisplayTextSanitizer.escape(line))
         .replaceAll(found -> found.group(1) == null ? "\\\\u0023" : found.group(1) + "\\\\u003a");
   }
 
@@ -182,7 +182,7 @@ public final class Console {
 
   private List<String> wrapped(String text, SystemStream stream) {
     return Wrapping.prose(
-        PrintableText.escape(text), text.length() > NARROWEST ? width(stream) : 0);
+        DisplayTextSanitizer.escape(text), text.length() > NARROWEST ? width(stream) : 0);
   }
 
   /// 0 unless the stream is a terminal.

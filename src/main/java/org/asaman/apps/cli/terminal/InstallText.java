@@ -14,7 +14,7 @@ import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.applock.UserShellContext;
+import org.asaman.formats.applock.CommandSuggestionInputs;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -152,8 +152,8 @@ public record InstallText(
         || Files.exists(Path.of(active, OperatingSystem.current().scriptPath("pip")));
   }
 
-  private UserShellContext shell() {
-    return new UserShellContext(
+  private CommandSuggestionInputs shell() {
+    return new CommandSuggestionInputs(
         project(), environment, () -> python().name().minor(), this::hasPip);
   }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.SandboxKind;
@@ -22,7 +22,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
@@ -57,7 +57,7 @@ public final class BuildActionFactory {
   private final TargetSystem system;
 
   public BuildActionFactory(
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       TargetSystem system,
       BuildSettings settings,
       SandboxKind sandbox) {
@@ -88,24 +88,24 @@ public final class BuildActionFactory {
             + (sandbox == SandboxKind.NONE ? "\nwithout a sandbox\n" : "");
   }
 
-  /// Selects whether an action builds the package or only queries its build requirements.
+  /// Whether the build backend should build the package or only list its build requirements.
   public enum Goal {
     /// Stops once the backend has listed its build requirements.
     QUERY_REQUIREMENTS,
     BUILD
   }
 
-  /// Creates the action that runs the build backend once.
+  /// Describes one sandboxed run of the build backend: its command and all its inputs.
   ///
-  /// The action's cache key omits the system's compilers, because they cannot affect a pure Python
+  /// The system's compilers are not counted as inputs, because they cannot affect a pure Python
   /// wheel. For a native wheel, add them with [#withToolchain].
   ///
-  /// @param environment the digest of the build's virtual environment; absent with `--no-isolation`
-  /// @param satisfiedRequirements the installed build requirements; if absent, the build does not
-  ///   check for missing requirements
+  /// @param venvDigest the digest of the build's virtual environment; empty with `--no-isolation`
+  /// @param satisfiedRequirements the installed build requirements, or empty to skip the check for
+  ///   missing ones
   public BuildAction create(
       SourcePackage source,
-      Optional<Digest> environment,
+      Optional<Digest> venvDigest,
       Optional<VendoredCrates> crates,
       Optional<List<String>> satisfiedRequirements,
       Goal goal,
@@ -130,14 +130,14 @@ public final class BuildActionFactory {
     inputRoot.addFile(
         workingDirectory + "/request.json",
         store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
-    environment.ifPresent(
+    venvDigest.ifPresent(
         tree -> inputRoot.addDirectory(workingDirectory + "/" + ENVIRONMENT_DIRECTORY, tree));
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     if (OperatingSystem.isWindows()) {
       addScript(inputRoot, workingDirectory, script);
     }
     String python =
-        environment.isPresent()
+        venvDigest.isPresent()
             ? "/"
                 + workingDirectory
                 + "/"
@@ -156,13 +156,13 @@ public final class BuildActionFactory {
         inputRoot.store(store),
         interpreterCacheKey,
         source.config().allowsNetwork()
-            ? executionProperties(source.pins(), variant).with(ExecutionProperties.NETWORK, "host")
+            ? executionProperties(source.pins(), variant).with(SandboxExecutionSettings.NETWORK, "host")
             : executionProperties(source.pins(), variant),
         source.config().timeout().map(BuildTimeouts::of).orElse(timeout));
   }
 
-  /// Returns a copy of `action` whose cache key includes the system toolchain, for builds that may
-  /// use a compiler.
+  /// Returns a copy of a build step whose cache key includes the system's compilers and libraries.
+  /// Use this for builds that may compile native code.
   public BuildAction withToolchain(SystemToolchain toolchain, BuildAction action) {
     return action.withSalt(hostCacheKey(toolchain));
   }
@@ -173,8 +173,9 @@ public final class BuildActionFactory {
     return interpreterCacheKey + "\ntoolchain\n" + toolchain.fingerprint();
   }
 
-  /// Returns the digest of the source tree after adding any generated `Cargo.lock` files and the
-  /// archives that Meson would download.
+  /// Creates the source tree for a build, and returns its digest. It consists of the package's
+  /// source, any `Cargo.lock` files that asaman generated, and any pre-downloaded Meson
+  /// subprojects.
   private Digest createSourceTree(SourcePackage source, Optional<VendoredCrates> crates) {
     Digest tree = source.tree();
     for (var cargoLock :
@@ -197,13 +198,13 @@ public final class BuildActionFactory {
 
   /// Returns the sandbox settings for a build, such as its clock and CPU count. If the build runs
   /// in a custom root file system, the settings include that file system's digest.
-  public ExecutionProperties executionProperties(PackagePins pins, BuildVariant variant) {
+  public SandboxExecutionSettings executionProperties(PackagePins pins, BuildVariant variant) {
     return system
         .rootfsDigest(pins)
         .map(digest ->
             variant
                 .executionProperties()
-                .with(ExecutionProperties.ROOTFS_DIGEST, digest.toString()))
+                .with(SandboxExecutionSettings.ROOTFS_DIGEST, digest.toString()))
         .orElse(variant.executionProperties());
   }
 
@@ -250,9 +251,9 @@ public final class BuildActionFactory {
 
   /// Returns the text of `runner.py`, the script that calls the build backend.
   ///
-  /// The script checks that it runs on the expected Python, using `/proc/self/maps` and
-  /// `sys.base_prefix`. Those two checks are disabled outside Linux: `/proc` does not exist there,
-  /// and Homebrew's Python changes its prefix at startup.
+  /// On Linux, the script verifies its Python interpreter by reading `/proc/self/maps` and
+  /// `sys.base_prefix`. On macOS and Windows, this method removes both checks. Those systems have
+  /// no `/proc`, and Homebrew's Python changes `sys.base_prefix` at startup.
   static String loadRunnerScript(String platform) {
     String script = ClasspathResources.text("engine/frontend/runner.py");
     return platform.startsWith("linux")

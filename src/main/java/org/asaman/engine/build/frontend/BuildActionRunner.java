@@ -25,8 +25,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 
-/// Runs build commands, described as Remote Execution API (REAPI) actions, in a local sandbox or on
-/// a remote cluster. Results are not cached automatically: callers read and write [#cache].
+/// Runs build commands in a local sandbox or on a remote cluster. Callers are responsible for
+/// looking up and storing results in [#cache].
 public final class BuildActionRunner {
   private final ComputeOnceMap<PackagePins, LocalActionExecutor> localExecutors =
       new ComputeOnceMap<>();
@@ -58,7 +58,8 @@ public final class BuildActionRunner {
     return cache;
   }
 
-  /// Returns the compilers and libraries installed on the machines that execute the actions.
+  /// Returns the compilers and libraries installed on the build machine, which may be local or
+  /// remote.
   public SystemToolchain systemToolchain() {
     return systemToolchain.get();
   }
@@ -103,8 +104,9 @@ public final class BuildActionRunner {
     return result;
   }
 
-  /// Runs a helper command in the sandbox. Unlike a build, the command gets no source tree and no
-  /// extra compilers.
+  /// Runs a sandboxed command that needs neither a package's source nor its compilers.
+  ///
+  /// @param subject the name to show in the progress display
   public BuildActionResult execute(String subject, String phase, BuildAction action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
@@ -142,8 +144,8 @@ public final class BuildActionRunner {
     return executor.execute(action, observer);
   }
 
-  /// Registers the build's large input directories with the executor: the source, the compilers and
-  /// the build environment. The executor loads them on demand.
+  /// Tells the executor where to find the package's source, compilers and virtual environment.
+  /// These directories are large, so the executor reads them only when needed.
   public void registerInputs(
       BuildActionExecutor executor,
       SourcePackage source,
@@ -157,8 +159,9 @@ public final class BuildActionRunner {
 
   /// Returns the local or remote executor for a package's build commands.
   ///
-  /// Remote workers have no network access, so a build with `allow-network` runs locally instead.
-  /// This requires `--root`, so that the local build sees the same system files as a remote one.
+  /// Remote workers have no network access, so a command that needs the network falls back to this
+  /// machine. The fallback is allowed only with a container image (`--root`), which gives local and
+  /// remote builds the same system files.
   public BuildActionExecutor executorFor(SourcePackage source) {
     return executorFor(source.pins());
   }

@@ -30,8 +30,8 @@ public sealed interface BuildBackendResponse {
   long MAX_RESPONSE_BYTES = 1L << 20;
   JsonMapper JSON = JsonMapper.shared();
 
-  /// Limits the length of a requirement in messages, because a backend's response can be a megabyte
-  /// long.
+  /// Requirement strings are truncated to this length in error messages, because a build backend
+  /// can return huge ones.
   int MAX_DISPLAYED_CHARS = 200;
 
   int MAX_DISPLAYED_REQUIREMENTS = 10;
@@ -40,10 +40,10 @@ public sealed interface BuildBackendResponse {
   /// string would reach the resolver and its error messages.
   int MAX_REQUIREMENT_LENGTH = 1000;
 
-  /// The backend listed its build requirements and built nothing.
+  /// The build backend responded with a list of build requirements instead of a wheel.
   ///
-  /// @param missing the requirements that may still have to be installed
-  record Requires(List<String> missing) implements BuildBackendResponse {}
+  /// @param requirements the packages that the backend needs; some may already be installed
+  record Requires(List<String> requirements) implements BuildBackendResponse {}
 
   record Built(String fileName, Digest digest) implements BuildBackendResponse {
     public Release release() {
@@ -64,7 +64,7 @@ public sealed interface BuildBackendResponse {
   /// The build failed. `message` is ready to be displayed to the user.
   record Failed(String message) implements BuildBackendResponse {}
 
-  /// Parses the response from an action's exit code and output files.
+  /// Reads the build backend's response from the exit code and output files of a finished build.
   static BuildBackendResponse fromResult(BuildActionResult result, CacheStore store) {
     return switch (result.exitCode()) {
       case 0 -> readOutputs(result, store);

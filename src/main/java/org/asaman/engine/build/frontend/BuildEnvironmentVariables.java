@@ -12,13 +12,12 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.formats.requirements.Release;
 
-/// Computes the working directory and the environment variables of a build. Both are fixed to keep
-/// builds reproducible.
+/// Computes a deterministic working directory and environment variables for each build.
 ///
 /// @param epoch the value of `SOURCE_DATE_EPOCH`
 /// @param interpreterFolder the folder of the Python executable, which is added to `PATH`
-/// @param systemVariables the base environment of the system that builds run in, such as its `PATH`
-/// @param toolchainVariables extra variables for builds that use pinned conda-forge compilers
+/// @param systemVariables the default variables of the host or container image, such as `PATH`
+/// @param toolchainVariables additional variables that the conda-forge compilers need
 public record BuildEnvironmentVariables(
     long epoch,
     String interpreterFolder,
@@ -48,8 +47,8 @@ public record BuildEnvironmentVariables(
     return variant.buildRoot() + "/" + release.name() + "-" + release.version();
   }
 
-  /// Returns a copy of `variant` whose `PATH` contains only the `bin` folder of the build's virtual
-  /// environment.
+  /// Returns a copy of `variant` that hides system programs, such as compilers, from the build. It
+  /// sets `PATH` to just the virtual environment's `bin` folder.
   static BuildVariant withoutSystemPrograms(SourcePackage source, BuildVariant variant) {
     return variant.withVariable("PATH", scriptsDirectory(source.release(), variant));
   }
@@ -77,8 +76,8 @@ public record BuildEnvironmentVariables(
 
   /// Returns all environment variables of a build, including those from the package's settings.
   ///
-  /// A reproducibility test may move the build to another directory. `HOME`, `TMPDIR` and
-  /// `-ffile-prefix-map` deliberately stay the same, so that the directory is the only difference.
+  /// Paths in variables such as `HOME` and `TMPDIR` are fixed, even if `variant` selects another
+  /// build directory. This lets a reproducibility test change the build directory and nothing else.
   public SortedMap<String, String> forBuild(SourcePackage source, BuildVariant variant) {
     return forBuild(
         source.release(),
@@ -88,10 +87,12 @@ public record BuildEnvironmentVariables(
         variant);
   }
 
-  /// Returns all environment variables of a build, for callers that have not fetched the source.
+  /// Returns all environment variables of a build. This overload does not need the package's source
+  /// code.
   ///
-  /// @param extensionVariables variables to set to 1 to enable optional extension modules, such as
-  ///   `WITH_CYTHON`
+  /// @param isCommit true if the source is a git commit rather than an sdist
+  /// @param extensionVariables names such as `WITH_CYTHON`. Each is set to 1 to enable an optional
+  ///   extension module
   /// @param packageVariables the variables from the package's settings
   public SortedMap<String, String> forBuild(
       Release release,

@@ -17,8 +17,8 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
 
   private static final int MAX_LINE_LENGTH = 1000;
 
-  /// Searches the end of a build log for a known error, such as a missing header. If several errors
-  /// match, prefers one whose fix the user has not applied yet.
+  /// Searches the end of a build log for a known error, such as a missing header, and suggests a
+  /// fix. If the user's settings already contain that fix, looks for another error first.
   static BuildFailureExplanation fromLog(String log, BuildFixAdvisor advisor) {
 
     List<String> logLines =

@@ -8,18 +8,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.toolchain.platform.DistroPackageNames.Kind;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup.Kind;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// A regular expression that recognizes one known error in a build log. The patterns are loaded
-/// from `log-causes.tsv`. A match may span two lines, because some tools wrap their messages.
+/// A regular expression that recognizes one known error in a build log. A match may span two lines,
+/// because some tools wrap their messages.
 ///
-/// @param kind the type of hint to give; `log-causes.tsv` documents the values
-/// @param argument a value to insert into the hint, such as a library name. `$1` stands for the
-///   first capture group
+/// @param kind the type of error, such as `header` for a missing C header
+/// @param argument a detail for the advice to the user, such as the header's name. It may contain
+///   `$1`, the first capture group
 record BuildFailurePattern(String kind, Pattern regex, String argument) {
   static final List<BuildFailurePattern> ALL =
       ClasspathResources.lines("engine/frontend/log-causes.tsv")
@@ -134,7 +134,7 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
         .findFirst();
   }
 
-  private static String rustUpgradeHint(List<String> log, DistroPackageNames distro) {
+  private static String rustUpgradeHint(List<String> log, DistroPackageLookup distro) {
     String requiredVersion =
         findCaptures(log, REQUIRED_RUST_PATTERN)
             .max(Comparator.comparing(Version::parse))

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
@@ -16,11 +16,10 @@ import org.asaman.formats.resource.ClasspathResources;
 
 /// Suggests package settings that may fix a failed build.
 ///
-/// The build log is untrusted, so its text is never copied into the settings. A name from the log
-/// is used only to look up a known package, in asaman's built-in tables or among the application's
-/// dependencies.
+/// The build log is untrusted, so a suggested setting never contains text from the log. Suggested
+/// packages come only from asaman's built-in tables or the application's dependencies.
 ///
-/// @param environment the variables that the settings already pass to the build
+/// @param environment the environment variables already configured for the build
 /// @param declaredRequirements the package's `build-system.requires`
 /// @param applicationPackages the application's dependencies, each with its allowed versions
 record BuildFixAdvisor(
@@ -29,7 +28,7 @@ record BuildFixAdvisor(
     Map<String, String> environment,
     List<String> declaredRequirements,
     BuildToolSource toolSource,
-    DistroPackageNames distro,
+    DistroPackageLookup distro,
     Map<ProjectName, VersionSpecifierSet> applicationPackages) {
   /// With setuptools, setting `CFLAGS` replaces Python's default compiler flags, so a suggested
   /// value must repeat them.
@@ -46,9 +45,9 @@ record BuildFixAdvisor(
   /// Where a build's tools, such as setuptools, come from. This decides how the user can add a
   /// missing tool.
   enum BuildToolSource {
-    /// The tools come from the build requirements that a third-party package declares.
+    /// A third-party package is being built, with the tools from its `build-system.requires`.
     PACKAGE,
-    /// The tools come from the build requirements that the user's own project declares.
+    /// The user's own project lists the build tools in its `pyproject.toml`.
     PROJECT,
     /// The build uses the tools already installed in the Python environment (`--no-isolation`).
     INTERPRETER
@@ -66,13 +65,13 @@ record BuildFixAdvisor(
 
   /// Suggests the system or conda package that provides a missing header, library, pkg-config
   /// module or program.
-  BuildFailureHint suggestSystemPackage(DistroPackageNames.Kind kind, String name) {
-    if (!distro.equals(DistroPackageNames.CONDA_FORGE)) {
+  BuildFailureHint suggestSystemPackage(DistroPackageLookup.Kind kind, String name) {
+    if (!distro.equals(DistroPackageLookup.CONDA_FORGE)) {
       return BuildFailureHint.of(distro.installHint(kind, name));
     }
     String message = "it needs " + kind.describe(name);
     Optional<String> condaPackage =
-        DistroPackageNames.findCondaPackage(kind, name)
+        DistroPackageLookup.findCondaPackage(kind, name)
             .or(() -> findCondaPackageByStem(kind, name));
     if (condaPackage.isEmpty()) {
       return BuildFailureHint.of(
@@ -96,20 +95,21 @@ record BuildFixAdvisor(
                 Map.of()));
   }
 
-  /// Looks up a conda package by a library's base name. For example, `gsl-config`, `-lgsl` and the
-  /// pkg-config module `libgsl` usually come from the same package.
+  /// Finds the conda package for a library, ignoring a `lib` prefix or `-config` suffix. For
+  /// example, `libgsl` and `gsl-config` both have the stem `gsl`, and usually come from the same
+  /// package.
   private static Optional<String> findCondaPackageByStem(
-      DistroPackageNames.Kind kind, String name) {
+      DistroPackageLookup.Kind kind, String name) {
     String stem = name.replaceFirst("^lib", "").replaceFirst("[-_]config$", "");
     boolean refersToLibrary =
-        kind != DistroPackageNames.Kind.HEADER
-            && (kind != DistroPackageNames.Kind.PROGRAM || name.endsWith("config"));
-    return Stream.of(DistroPackageNames.Kind.DEPENDENCY, DistroPackageNames.Kind.LIBRARY)
+        kind != DistroPackageLookup.Kind.HEADER
+            && (kind != DistroPackageLookup.Kind.PROGRAM || name.endsWith("config"));
+    return Stream.of(DistroPackageLookup.Kind.DEPENDENCY, DistroPackageLookup.Kind.LIBRARY)
         .filter(_ -> refersToLibrary)
         .flatMap(lookupKind ->
             Stream.of(stem, "lib" + stem)
                 .flatMap(candidate ->
-                    DistroPackageNames.findCondaPackage(lookupKind, candidate).stream()))
+                    DistroPackageLookup.findCondaPackage(lookupKind, candidate).stream()))
         .findFirst();
   }
 
@@ -128,11 +128,11 @@ record BuildFixAdvisor(
 
   /// Suggests downgrading a program that is too new for the build.
   ///
-  /// @param requirement the version to suggest, such as `swig<4.4`. It must not come from the
-  ///   untrusted build log
+  /// @param requirement the requirement to suggest, such as `swig<4.4`. Never pass text from the
+  ///   build log, because a malicious package could then choose what the user installs
   BuildFailureHint suggestOlderProgram(String requirement) {
     String message = "the build needs " + requirement;
-    return distro.equals(DistroPackageNames.CONDA_FORGE)
+    return distro.equals(DistroPackageLookup.CONDA_FORGE)
             && !isLibraryConfigured(PackageBuildConfig.libraryName(requirement))
         ? toHint(
             new SuggestedBuildSettings(
@@ -145,7 +145,8 @@ record BuildFixAdvisor(
 
   /// Suggests `LDFLAGS` for code that calls a library without linking against it.
   ///
-  /// @param library a name such as `iconv`. It must not come from the untrusted build log
+  /// @param library a name such as `iconv`. It ends up in the linker's command line, so never take
+  ///   it from the untrusted build log
   BuildFailureHint suggestLinkerFlag(String library) {
     // LDFLAGS come before the object files on the linker's command line. With Python's default
     // flags the linker would drop the library as unused, so pass --no-as-needed.
@@ -153,9 +154,9 @@ record BuildFixAdvisor(
         appendMissingFlags(
             "", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
     Map<SuggestedBuildSettings.Setting, List<String>> libraries =
-        DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.LIBRARY, library)
+        DistroPackageLookup.findCondaPackage(DistroPackageLookup.Kind.LIBRARY, library)
             .filter(condaPackage ->
-                distro.equals(DistroPackageNames.CONDA_FORGE)
+                distro.equals(DistroPackageLookup.CONDA_FORGE)
                     && !isLibraryConfigured(condaPackage)
                     && !variables.isEmpty())
             .map(condaPackage ->
@@ -182,8 +183,8 @@ record BuildFixAdvisor(
   /// default.
   BuildFailureHint suggestIncludePath(String header, String folder) {
     Map<String, String> variables = appendMissingFlags("", "-I/usr/include/" + folder, "CPPFLAGS");
-    BuildFailureHint libraryHint = suggestSystemPackage(DistroPackageNames.Kind.HEADER, header);
-    return variables.isEmpty() || !distro.equals(DistroPackageNames.CONDA_FORGE)
+    BuildFailureHint libraryHint = suggestSystemPackage(DistroPackageLookup.Kind.HEADER, header);
+    return variables.isEmpty() || !distro.equals(DistroPackageLookup.CONDA_FORGE)
         ? libraryHint
         : toHint(
             new SuggestedBuildSettings(
@@ -309,11 +310,11 @@ record BuildFixAdvisor(
         PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
   }
 
-  /// Suggests a version bound such as `cython<3` for a build tool that is too new or too old. The
-  /// setting applies only to the package version being built, because later versions may need
-  /// another bound.
+  /// Suggests restricting a build tool's version, as in `cython<3`. The suggestion covers only the
+  /// release that failed to build, because later releases may need other tool versions.
   ///
-  /// @param bound must not come from the untrusted build log
+  /// @param bound may be written to the user's settings, so never take it from the untrusted build
+  ///   log
   BuildFailureHint suggestVersionBound(Requirement bound) {
     String message = "the build needs " + bound;
     return findManualFixHint(message)
@@ -363,11 +364,11 @@ record BuildFixAdvisor(
         });
   }
 
-  /// Returns true if a build requirement from an untrusted sdist is safe to write into the user's
+  /// Returns true if a build requirement from an untrusted sdist is safe to copy into the user's
   /// settings.
   ///
-  /// It must name a well-known build tool or one of the application's dependencies. Only version
-  /// specifiers and the `[toml]` extra may follow the name.
+  /// The required package must be a well-known build tool or a dependency of the application. URLs
+  /// and markers are rejected. The only allowed extra is `toml`, as in `setuptools-scm[toml]>=8`.
   private boolean isSafeToCopy(Requirement requirement) {
     return knownProjects().anyMatch(requirement.name()::equals)
         && requirement
@@ -382,8 +383,8 @@ record BuildFixAdvisor(
 
   /// Returns true if two requirements conflict, as `cython<3` and `cython>=3.1` do.
   ///
-  /// Testing a few versions is enough: 0, 99999, each version in the specifiers, and one just above
-  /// each of those.
+  /// To find a version that satisfies both, this tries each range boundary and a version just above
+  /// it. Versions 0 and 99999 cover open-ended ranges.
   private static boolean areIncompatible(Requirement first, Requirement second) {
     VersionSpecifierSet intersection = first.specifier().and(second.specifier());
     return first.name().equals(second.name())
@@ -395,9 +396,8 @@ record BuildFixAdvisor(
             .noneMatch(intersection::contains);
   }
 
-  /// Returns a hint that tells the user how to add a missing build tool by hand. This is needed
-  /// only for the user's own project and with `--no-isolation`. Otherwise returns empty, because an
-  /// asaman setting can add the tool.
+  /// Returns a hint on how to add a missing build tool by hand. Returns empty for an isolated build
+  /// of a dependency, where the `extra-build-requires` setting can add the tool instead.
   private Optional<BuildFailureHint> findManualFixHint(String message) {
     return switch (toolSource) {
       case PACKAGE -> Optional.empty();
@@ -418,12 +418,12 @@ record BuildFixAdvisor(
     return toHint(suggestion.reason(), suggestion);
   }
 
-  /// Converts suggested settings into a hint. An empty suggestion means that the fix is already
-  /// applied.
+  /// Converts suggested settings into a hint. If there is nothing to add, the hint says that the
+  /// settings are already in place.
   ///
-  /// `asaman sync --fix` may write settings only for well-known packages and the application's
-  /// dependencies. Otherwise a malicious sdist could have settings written for any package, by
-  /// naming it as a build requirement.
+  /// `asaman sync --fix` applies the hint only if the failed package is well known or a dependency
+  /// of the application. Any other package may have been pulled in by a malicious sdist, in order
+  /// to get the user's settings changed.
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
         ? BuildFailureHint.alreadyApplied(message + ", though it has the setting for that")

@@ -37,7 +37,7 @@ public record BuildFrontend(
     RustCrateProvider crateProvider,
     BuildActionFactory actionFactory,
     BuildActionRunner runner,
-    BuildLogs logs,
+    BuildLogReporter logs,
     ProgressListener listener) {
   private static final int MAX_ATTEMPTS = 4;
 
@@ -57,16 +57,17 @@ public record BuildFrontend(
     }
   }
 
-  /// The inputs and result of one call of the build backend.
+  /// The inputs and result of one call to the build backend.
   ///
-  /// @param pureAction the action under which a pure Python wheel is cached. It does not depend on
-  ///   the installed compilers
-  /// @param toolchainAction the same action, but tied to the installed compilers. If a pure Python
-  ///   wheel was found in the cache, this is just `pureAction`
-  /// @param environment the build's virtual environment, or empty with `--no-isolation`
-  /// @param satisfiedRequirements the requirements known to be installed, if they were checked
-  /// @param dynamicRequirements the additional requirements from `get_requires_for_build_wheel`
-  /// @param previousAttempts the earlier calls, in which the backend reported missing requirements
+  /// @param pureAction the cache key for a pure Python wheel, which omits the compiler versions
+  /// @param toolchainAction the cache key for a native wheel, which includes the compiler versions.
+  ///   Equals `pureAction` if a pure Python wheel was found in the cache
+  /// @param environment the build's virtual environment; empty with `--no-isolation`
+  /// @param satisfiedRequirements the build requirements confirmed to be installed; absent if no
+  ///   check ran
+  /// @param dynamicRequirements the result of `get_requires_for_build_wheel`
+  /// @param previousAttempts earlier calls that stopped because the backend needed more build
+  ///   requirements
   public record Attempt(
       BuildAction pureAction,
       BuildAction toolchainAction,
@@ -210,11 +211,11 @@ public record BuildFrontend(
                 .pins());
   }
 
-  /// Calls the build backend in a loop, installing the build requirements that it requests, until
-  /// none are missing.
+  /// Runs the build backend. Each time the backend asks for more build requirements, installs them
+  /// and runs it again.
   ///
-  /// @param predictedRequirements requirements to install before the first call, because the
-  ///   backend is expected to request them
+  /// @param predictedRequirements requirements that the backend will probably ask for. They are
+  ///   installed up front
   private Attempt runUntilSatisfied(Request request, List<String> predictedRequirements)
       throws InterruptedException {
     SourcePackage source = request.source();
@@ -248,7 +249,7 @@ public record BuildFrontend(
       cacheResult(attempt.toolchainAction(), attempt);
       previousAttempts.add(attempt);
       List<String> newRequirements =
-          response.missing().stream().filter(seenRequirements::add).toList();
+          response.requirements().stream().filter(seenRequirements::add).toList();
       if (newRequirements.isEmpty() || satisfiedRequirements.isEmpty()) {
         if (request.isQueryOnly()) {
           return attempt;
@@ -276,8 +277,8 @@ public record BuildFrontend(
             + BuildBackendResponse.abbreviate(dynamicRequirements.getLast()));
   }
 
-  /// Returns the requirements that the build environment is known to satisfy: those that were
-  /// already requested, plus the name of each installed package.
+  /// Lists the requirements that need no further installation. These are `seenRequirements`, plus
+  /// an unversioned requirement such as `wheel` for each installed package.
   private static List<String> listSatisfiedRequirements(
       Set<String> seenRequirements, ResolvedBuildRequirements requirements) {
     return Stream.concat(
@@ -287,7 +288,7 @@ public record BuildFrontend(
   }
 
   private static AsamanException backendError(SourcePackage source, String message) {
-    return BuildLogs.errorWithoutLog(source, message, "tell its maintainers");
+    return BuildLogReporter.errorWithoutLog(source, message, "tell its maintainers");
   }
 
   private void cacheResult(BuildAction action, Attempt attempt) throws InterruptedException {
@@ -296,10 +297,10 @@ public record BuildFrontend(
     }
   }
 
-  /// Caches a successful build, and returns the action that serves as its cache key.
+  /// Caches a successful build, and returns its cache key.
   ///
-  /// Compilers cannot affect a pure Python wheel. For such a wheel, this attempt and all previous
-  /// attempts are cached under keys that omit the compilers.
+  /// For a pure Python wheel, the key omits the compiler versions, because they cannot affect the
+  /// wheel. The earlier backend calls for that wheel are then cached in the same way.
   public BuildAction cacheResult(Attempt attempt, boolean isPure) throws InterruptedException {
     BuildAction action = isPure ? attempt.pureAction() : attempt.toolchainAction();
     cacheResult(action, attempt);

@@ -16,20 +16,19 @@ public sealed interface BuildRequirementProvider {
   /// Uses the packages already installed in the interpreter, as with `--no-isolation`.
   record Preinstalled(BuildToolWheelProvider wheelProvider) implements BuildRequirementProvider {}
 
-  /// Resolves the build requirements, and resolves again if the backend reports additional ones.
+  /// Chooses the versions of the build requirements at build time. The resolver is called again if
+  /// the build backend asks for additional requirements.
   record Resolved(
       Function<List<Requirement>, ResolvedBuildRequirements> resolver,
       BuildToolWheelProvider wheelProvider)
       implements BuildRequirementProvider {}
 
-  /// Installs only the build tools that a file pins, such as asaman's lock file. Nothing is
-  /// resolved.
+  /// Installs exactly the build tools listed in `pinFile`, such as asaman's lock file, without
+  /// running a resolver.
   ///
-  /// @param dynamicRequirements what `get_requires_for_build_wheel` returned when the pins were
-  ///   written
-  /// @param allowedRequirements extra tools that the file may pin, although the package does not
-  ///   require them
-  /// @param crates the pinned Rust crates, or empty to rely on the package's own `Cargo.lock`
+  /// @param dynamicRequirements the saved result of `get_requires_for_build_wheel`
+  /// @param allowedRequirements build tools to accept even if the package does not declare them
+  /// @param crates the pinned Rust crates; empty to use the package's own `Cargo.lock`
   record Locked(
       ResolvedBuildRequirements requirements,
       List<String> dynamicRequirements,

@@ -4,28 +4,27 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 
-/// Changes to the default build conditions, such as a different path or umask. They are used to
-/// test whether a condition affects the wheel, or to imitate a publisher's build.
+/// Overrides the default build conditions, such as the build directory or umask. Used to test
+/// reproducibility, and to imitate the build of a published wheel.
 ///
 /// @param buildRoot the parent of the build's working directory, relative to the sandbox root
-/// @param variables overrides of environment variables; an empty `Optional` unsets the variable
-/// @param runnerOptions options for the script `variant.py`, which changes how the build backend is
-///   called
+/// @param variables the environment variables to override; an empty `Optional` unsets a variable
+/// @param runnerOptions options for the script that runs the build backend, such as `umask`
 /// @param executionProperties sandbox settings, such as the clock or the CPU count
 public record BuildVariant(
     String buildRoot,
     SortedMap<String, Optional<String>> variables,
     SortedMap<String, Object> runnerOptions,
-    ExecutionProperties executionProperties) {
+    SandboxExecutionSettings executionProperties) {
   public static final BuildVariant NONE =
       new BuildVariant(
           BuildEnvironmentVariables.BUILD_ROOT,
           new TreeMap<>(),
           new TreeMap<>(),
-          ExecutionProperties.DEFAULT);
+          SandboxExecutionSettings.DEFAULT);
 
   private static final String UMASK_OPTION = "umask";
   private static final String CRATES_OPTION = "crates";
@@ -43,7 +42,7 @@ public record BuildVariant(
     return withOverride(name, Optional.of(value));
   }
 
-  /// Returns the overriding value of an environment variable, or empty if none is set.
+  /// Returns the value that [#withVariable] set for an environment variable, if any.
   public Optional<String> variable(String name) {
     return variables.getOrDefault(name, Optional.empty());
   }

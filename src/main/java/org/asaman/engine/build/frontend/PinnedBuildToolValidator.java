@@ -24,8 +24,8 @@ public final class PinnedBuildToolValidator {
   private final List<String> configuredPythonVersions;
   private final ComputeOnceMap<Digest, List<Requirement>> dependencyCache = new ComputeOnceMap<>();
 
-  /// @param configuredPythonVersions the full Python versions, such as `3.12.4`, that the user's
-  ///   settings select. An empty list accepts any version
+  /// @param configuredPythonVersions the exact Python versions in the user's settings, such as
+  ///   `3.12.4`; empty if the settings allow any version
   public PinnedBuildToolValidator(
       CacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
     this.configuredPythonVersions = configuredPythonVersions;
@@ -57,17 +57,18 @@ public final class PinnedBuildToolValidator {
     boolean _ = graph.addOptional(allowedRequirements);
     if ((source.usesBackendRequirements() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
         && graph.unsatisfiedRequirements().isEmpty()) {
-      // Query the backend for its build requirements in three ways:
-      // 1. For a normal wheel build.
-      // 2. With system programs hidden, as many backends request CMake or Ninja only if missing.
-      // 3. For an sdist build, as a project's lock file also pins the tools for that.
+      // Ask the build backend for its requirements in three situations:
+      // 1. A normal wheel build.
+      // 2. A build without system programs. Many backends then also request CMake or Ninja.
+      // 3. An sdist build. The build lock of a local project also pins the sdist's build tools.
       for (BuildVariant queryVariant :
           List.of(
               variant,
               BuildEnvironmentVariables.withoutSystemPrograms(source, variant),
               variant.forSdist())) {
-        // Install a pinned tool only after the backend has requested it. If installed earlier, a
-        // malicious tool could tamper with the backend to make itself look required.
+        // Ask the build backend for its requirements, with only the tools installed that are
+        // already known to be required. Any other pinned tool could be malicious, and could make
+        // the backend report it as required.
         boolean madeProgress = true;
         while (madeProgress && !graph.unreachableTools().isEmpty()) {
           madeProgress =
@@ -105,12 +106,12 @@ public final class PinnedBuildToolValidator {
     }
   }
 
-  /// Throws if the build requirements or constraints depend on a Python patch version that the user
-  /// did not choose.
+  /// Throws if the Python patch version in the build lock changes which build requirements or
+  /// constraints apply.
   ///
-  /// For example, the user asks for Python 3.12, and the build lock pins 3.12.4. A requirement with
-  /// the marker `python_full_version >= "3.12.4"` could then be switched on or off just by editing
-  /// the build lock.
+  /// Suppose that the user asks for Python 3.12, and a requirement has the marker
+  /// `python_full_version >= "3.12.4"`. Without this check, an attacker could disable that
+  /// requirement by pinning 3.12.3 in the build lock.
   private void requireSameMarkerResults(
       SourcePackage source, PinnedBuildInputsFile pinFile, BuildToolDependencyGraph graph) {
     List<List<String>> differences =

@@ -37,8 +37,10 @@ public final class RustCrateProvider {
       new ConcurrentHashMap<>();
   private final Set<String> warnedPackages = ConcurrentHashMap.newKeySet();
 
-  /// @param writesLock true if the chosen crate versions will be saved in asaman's lock file. If
-  ///   false, a package without `Cargo.lock` causes a warning
+  /// Creates a provider that warns about unpinned crates if a package has no `Cargo.lock`.
+  ///
+  /// @param writesLock true if this run pins the crates in asaman's lock file, which makes the
+  ///   warning unnecessary
   public RustCrateProvider(
       CacheStore store,
       Function<SourcePackage, CrateVendorer> vendorerFactory,
@@ -55,10 +57,10 @@ public final class RustCrateProvider {
         .anyMatch(wheel -> RUST_BUILD_TOOLS.contains(wheel.name().toString()));
   }
 
-  /// Returns the vendored Rust crates for a build, or empty if it needs none. A build needs crates
-  /// if it has both a Cargo project and a build tool that runs Cargo, such as maturin.
+  /// Returns the vendored Rust crates for a build, or empty if the build does not run Cargo.
   ///
-  /// @param installedTools an empty `Optional` if the installed build tools are unknown
+  /// A build runs Cargo if it has a Cargo project and a Rust build tool, such as maturin. If
+  /// `installedTools` is absent, this method assumes that such a tool is installed.
   Optional<VendoredCrates> vendorIfNeeded(
       SourcePackage source,
       BuildRequirementProvider provider,
@@ -68,8 +70,8 @@ public final class RustCrateProvider {
     boolean needsCrates =
         !source.cargo().isEmpty()
             && installedTools.map(RustCrateProvider::hasRustBuildTool).orElse(true);
-    // The wheel's SBOM lists the crates from the build lock, so validate them even if the build
-    // does not use them.
+    // Validate the crates in the build lock even if this build needs none, because they will still
+    // appear in the wheel's SBOM.
     if (provider instanceof BuildRequirementProvider.Locked locked
         && locked
             .crates()
@@ -96,8 +98,9 @@ public final class RustCrateProvider {
 
   /// Returns advice on how to pin Rust crate versions.
   ///
-  /// The build lock pins crates only for third-party packages. The user's own project needs a
-  /// `Cargo.lock`. Otherwise, every change to its crates would make the build lock outdated.
+  /// Third-party packages get their crates pinned in the build lock. The user's own project must
+  /// use a `Cargo.lock` instead, so that the user can change its crates without updating the build
+  /// lock.
   private static String pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
@@ -158,8 +161,8 @@ public final class RustCrateProvider {
       try {
         vendoredCrates = vendorerFactory.apply(source).vendor(request);
       } catch (AsamanException e) {
-        // The user cannot edit a Cargo file inside a dependency's sdist, so report the sdist itself
-        // as invalid.
+        // An InvalidInput error means that the user should fix the file. That is impossible for a
+        // Cargo file in a third-party sdist, so report a bad archive instead.
         throw e.problem() instanceof Problem.InvalidInput invalidInput && !source.isLocalProject()
             ? AsamanException.badArchive(
                 invalidInput.file() + ":" + invalidInput.line(),

@@ -22,8 +22,10 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Creates the sandboxed command that checks whether a wheel can be imported. In a hermetic build,
-/// the sandbox lacks the compilers and libraries that the wheel was built with.
+/// Creates the sandboxed command that checks whether a wheel can be imported.
+///
+/// With `--hermetic`, the check runs without the build's compilers and libraries, because the
+/// wheel's users will not have them either.
 public record WheelLoadActionFactory(
     CacheStore store, TargetSystem system, BuildActionFactory buildActionFactory) {
   static final String RESPONSE_FILE = "load.json";
@@ -55,16 +57,16 @@ public record WheelLoadActionFactory(
           .map("lib%s.so*"::formatted)
           .toList();
 
-  /// The wheel to import.
+  /// A wheel whose modules are imported as a test.
   ///
-  /// @param copiedBinaries prebuilt binaries that came with the sdist, and so may be for other
+  /// @param prebuiltBinaries the binaries that came prebuilt in the sdist. They may be for other
   ///   platforms
-  /// @param selfContained true if the wheel must bundle all libraries that it needs, except system
-  ///   libraries
+  /// @param selfContained true if the wheel must bundle every shared library that it needs, except
+  ///   those in `systemLibraries`
   record WheelUnderTest(
       Release release,
       Digest digest,
-      List<String> copiedBinaries,
+      List<String> prebuiltBinaries,
       boolean selfContained,
       List<String> systemLibraries) {
     static WheelUnderTest ofBuilt(BuiltWheel wheel, TargetSystem system) {
@@ -80,7 +82,7 @@ public record WheelLoadActionFactory(
       return new WheelUnderTest(
           release,
           wheel,
-          /* copiedBinaries= */ List.of(),
+          /* prebuiltBinaries= */ List.of(),
           /* selfContained= */ false,
           Stream.concat(MANYLINUX_LIBRARIES.stream(), Stream.of("libcuda.so*", "libnvidia-*"))
               .toList());
@@ -89,13 +91,13 @@ public record WheelLoadActionFactory(
 
   BuildAction create(
       WheelUnderTest wheel,
-      AvailableDependencyWheels.Dependencies dependencies,
+      DependencyWheelFinder.Dependencies dependencies,
       Optional<List<String>> imports,
       SystemToolchain toolchain) {
     Map<String, Object> request = new TreeMap<>();
     request.put("imports", imports);
-    request.put("host", AvailableDependencyWheels.pluginHost(wheel.release()));
-    request.put("copied", wheel.copiedBinaries());
+    request.put("host", DependencyWheelFinder.pluginHost(wheel.release()));
+    request.put("copied", wheel.prebuiltBinaries());
     request.put("lacks-dependencies", !dependencies.missing().isEmpty());
     request.put("every-linux", wheel.selfContained() ? BASE_LIBRARY_PATTERN : "");
     request.put(

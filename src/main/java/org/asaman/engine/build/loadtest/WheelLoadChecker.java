@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFailureHint;
-import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionResult;
@@ -18,7 +18,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -30,29 +30,29 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
-/// Checks that a wheel can be imported, in a sandbox. If the import fails, decides whether the
-/// wheel is broken or the sandbox merely lacks something.
-///
-/// @param configs the user's settings
+/// Tests a wheel by importing its modules in a sandbox. If an import fails, decides whether the
+/// wheel is broken or just needs something that the sandbox lacks, such as a GPU driver.
 public record WheelLoadChecker(
     CacheStore store,
     TargetSystem system,
     WheelLoadActionFactory actionFactory,
     BuildActionRunner runner,
-    BuildLogs logs,
+    BuildLogReporter logs,
     List<ProjectConfig> configs,
     ProgressListener listener) {
-  /// A published wheel is not checked if it exceeds this size together with its dependencies. The
-  /// check extracts them all into memory.
+  /// The size limit for a published wheel plus its dependencies. Above it, the import test is
+  /// skipped, because the test extracts all these wheels into memory.
   private static final long MAX_TOTAL_WHEEL_BYTES = 300_000_000;
 
-  /// The test result, and the error to report if the wheel must be rejected.
+  /// The result of trying to import a wheel's modules.
+  ///
+  /// @param rejection the error to report; empty if the wheel is accepted
   public record Verdict(WheelLoadResult result, Optional<Problem> rejection) {}
 
   /// Returns true if asaman should test that the wheel can be imported.
@@ -68,7 +68,7 @@ public record WheelLoadChecker(
 
   public Verdict testBuilt(
       BuiltWheel wheel,
-      AvailableDependencyWheels.Dependencies dependencies,
+      DependencyWheelFinder.Dependencies dependencies,
       PublishedWheelFileList publishedPaths)
       throws InterruptedException {
     SourcePackage source = wheel.source();
@@ -154,9 +154,10 @@ public record WheelLoadChecker(
         severity(failures.getFirst(), hasAllDependencies));
   }
 
-  /// Tries to import a downloaded wheel that has native code. A failure is at most a warning,
-  /// because the user cannot fix that wheel.
-  public void testPublished(WheelName name, Digest wheel, AvailableDependencyWheels wheels)
+  /// Tests that a wheel downloaded from the index can be imported. By default, pure Python wheels
+  /// are skipped. A failed import never fails the build, because the user cannot fix someone else's
+  /// wheel.
+  public void testPublished(WheelName name, Digest wheel, DependencyWheelFinder wheels)
       throws InterruptedException {
     Release release = name.release();
     Optional<List<String>> imports = configuredImports(release);
@@ -169,7 +170,7 @@ public record WheelLoadChecker(
                     .hasMachineCode())) {
       return;
     }
-    AvailableDependencyWheels.Dependencies dependencies =
+    DependencyWheelFinder.Dependencies dependencies =
         wheels.resolveDependencies(release, wheel);
     if (wheel.size() + dependencies.available().values().stream().mapToLong(Digest::size).sum()
         > MAX_TOTAL_WHEEL_BYTES) {
@@ -207,15 +208,16 @@ public record WheelLoadChecker(
         });
   }
 
-  /// Tries to import a wheel that was built with another Python version, such as an abi3 wheel.
-  /// Returns an error if it crashes or has an undefined symbol on this Python.
+  /// Tests a wheel on a different Python version than it was built with. For example, an abi3 wheel
+  /// built with 3.12 should also import on 3.13. Returns an error if the import crashes or reports
+  /// an undefined symbol.
   public Optional<Problem> testOnOtherPython(
-      Release release, Digest wheel, AvailableDependencyWheels wheels) throws InterruptedException {
+      Release release, Digest wheel, DependencyWheelFinder wheels) throws InterruptedException {
     Optional<List<String>> imports = configuredImports(release);
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    AvailableDependencyWheels.Dependencies dependencies =
+    DependencyWheelFinder.Dependencies dependencies =
         wheels.resolveDependencies(release, wheel);
     Response response =
         execute(
@@ -311,8 +313,8 @@ public record WheelLoadChecker(
     }
     List<WheelLoadFailure> failures =
         json.path("findings").valueStream().map(WheelLoadFailure::fromJson).toList();
-    // Do not cache a timeout or a library missing from the host: the machine may be less busy next
-    // time, and the user may install the library.
+    // Do not cache failures that may be temporary. A timeout may be due to a busy machine, and the
+    // user may install a missing system library.
     if (failures.stream()
         .anyMatch(failure ->
             failure.kind() == WheelLoadFailure.Kind.TIMEOUT
@@ -330,7 +332,7 @@ public record WheelLoadChecker(
             : logs.save(release, result).toString());
   }
 
-  private static String describeMissing(AvailableDependencyWheels.Dependencies dependencies) {
+  private static String describeMissing(DependencyWheelFinder.Dependencies dependencies) {
     return dependencies.missing().isEmpty()
         ? ""
         : " (this run has no "
@@ -339,7 +341,7 @@ public record WheelLoadChecker(
             + ")";
   }
 
-  /// The level at which a skipped load test is reported.
+  /// The severity of the message that says a wheel's import test was skipped.
   private enum Severity {
     NOTE,
     WARNING
@@ -376,9 +378,8 @@ public record WheelLoadChecker(
         Optional.empty());
   }
 
-  /// Returns true if the failure is caused by the wheel itself rather than by the test environment.
-  ///
-  /// @param hasAllDependencies true if the test had all dependencies and system libraries
+  /// Returns true if an import failed because the wheel is broken, rather than because of the test
+  /// environment.
   private boolean isWheelDefect(
       WheelLoadFailure failure,
       boolean hasAllDependencies,
@@ -386,9 +387,9 @@ public record WheelLoadChecker(
       PublishedWheelFileList publishedPaths) {
     return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
-      // A missing library is the wheel's fault if all dependencies were installed, or if the wheel
-      // is supposed to bundle its libraries. Otherwise, a missing dependency might provide the
-      // library.
+      // A missing shared library might be part of a dependency that was not installed for this
+      // test. Blame the wheel only if all dependencies were installed, or if the wheel should
+      // bundle its libraries.
       case LIBRARY -> hasAllDependencies || system.bundlesLibraries();
       case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->
@@ -404,7 +405,8 @@ public record WheelLoadChecker(
     };
   }
 
-  /// Searches the conda packages used for the build for the missing library, and returns its path.
+  /// Returns the path of the library that failed to load, if one of the build's conda packages
+  /// contains it.
   private Optional<String> findPinnedLibrary(WheelLoadFailure failure, SourcePackage source) {
     return system.libraries(source.pins()).readCondaLibraryOwners().keySet().stream()
         .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
@@ -426,7 +428,7 @@ public record WheelLoadChecker(
   private String manualFixHint(WheelLoadFailure defect, SourcePackage source) {
     String workaround = logs.workaroundHint(source);
     String systemLibrariesSetting =
-        "system-libraries = " + TomlLiterals.array(List.of(defect.detail()));
+        "system-libraries = " + TomlValueFormatter.array(List.of(defect.detail()));
     return switch (defect.kind()) {
       case EMBEDS_PYTHON ->
           "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false";
@@ -454,18 +456,18 @@ public record WheelLoadChecker(
   private String formatIncludeSetting(WheelLoadFailure defect, SourcePackage source) {
     Optional<String> libraryPath = findPinnedLibrary(defect, source);
     String condaPackage =
-        DistroPackageNames.findCondaPackage(
-                DistroPackageNames.Kind.LIBRARY,
+        DistroPackageLookup.findCondaPackage(
+                DistroPackageLookup.Kind.LIBRARY,
                 BundledLibrary.stemOf(defect.detail()).replaceFirst("^lib", ""))
             .orElse("the package of conda-forge that has it");
     return (libraryPath.isPresent()
             ? ""
-            : "libraries = " + TomlLiterals.array(List.of(condaPackage)) + "\n")
+            : "libraries = " + TomlValueFormatter.array(List.of(condaPackage)) + "\n")
         + "include = "
-        + TomlLiterals.inlineTable(
+        + TomlValueFormatter.inlineTable(
             Map.of(
                 libraryPath.orElse("lib/" + defect.detail()),
-                TomlLiterals.string(
+                TomlValueFormatter.string(
                     defect.location().replaceFirst("[./].*", "") + "/" + defect.detail())));
   }
 }

@@ -2,14 +2,14 @@ package org.asaman.engine.build.loadtest;
 
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import tools.jackson.databind.JsonNode;
 
-/// One reason why importing a wheel failed. The strings come from the sandbox, so they are
-/// untrusted.
+/// One reason why importing a wheel failed. `location` and `detail` are untrusted, because they
+/// come from the sandbox.
 ///
-/// @param location a file in the wheel, or the imported module
-/// @param detail the missing library, symbol or module, or another detail for the message
+/// @param location the file or module that failed to load
+/// @param detail text for the error message, such as the name of a missing library
 record WheelLoadFailure(Kind kind, String location, String detail) {
   /// The type of failure, with its message template. Do not rename the constants: the script
   /// `load.py` reports failures by these names.
@@ -31,8 +31,8 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     DEPENDENCY("import %s does not find the module %s"),
     /// A missing module inside one of the wheel's own packages.
     OWN_MODULE("import %s does not find its own module %s"),
-    /// A binary cannot find a library or symbol when loaded on its own. It may still work if a host
-    /// program or wrapper script provides what is missing.
+    /// A binary lacks a library or symbol when loaded on its own. It may still work as a plug-in of
+    /// another program, or when started by a wrapper script.
     NEEDS_HOST("%s does not find %s by itself"),
     TIMEOUT("import %s takes more than %s s"),
     IMPORT_ERROR("import %s fails: %s"),
@@ -51,7 +51,7 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
 
   static WheelLoadFailure fromJson(JsonNode json) {
     Function<String, String> readField =
-        key -> PrintableText.escape(PrintableText.truncate(json.path(key).asString(""), 300));
+        key -> DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(json.path(key).asString(""), 300));
     return new WheelLoadFailure(
         Stream.of(Kind.values())
             .filter(kind -> kind.name().equalsIgnoreCase(readField.apply("kind")))

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
@@ -63,10 +63,10 @@ public final class IncompleteWheelCheck {
     this.wheelSelector = new BestWheelSelector(system.python()::tags);
   }
 
-  /// Finds the files and shared libraries that the wheel on the package index has, but the built
-  /// wheel lacks. Tells the user about them, and returns them.
+  /// Compares a built wheel with the wheel published on the index. Reports any files and shared
+  /// libraries that the built wheel lacks.
   ///
-  /// @throws AsamanException if the built wheel is empty and the published wheel is not
+  /// @throws AsamanException if the built wheel is empty although the published wheel has files
   WheelCheckResults check(BuiltWheel wheel) {
     PublishedWheelFileList publishedPaths = publishedPaths(wheel.source());
     if (publishedPaths.paths().isEmpty()) {
@@ -84,7 +84,7 @@ public final class IncompleteWheelCheck {
               + " of the published wheel: "
               + ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
       if (builtContents.files().isEmpty()) {
-        throw BuildLogs.errorWithoutLog(
+        throw BuildLogReporter.errorWithoutLog(
             wheel.source(),
             "its wheel is empty, and " + message,
             missingFilesHint(wheel, missingFiles));
@@ -115,11 +115,11 @@ public final class IncompleteWheelCheck {
         Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
   }
 
-  /// Returns advice for the user when the published wheel contains a shared library that the built
-  /// wheel lacks.
+  /// Returns advice about a shared library that is in the published wheel but missing from the
+  /// built wheel.
   ///
-  /// Normally suggests adding the library to the `libraries` setting. If the build would ignore the
-  /// library anyway, suggests using the published wheel.
+  /// The usual advice is to add the library to the `libraries` setting. If the library was already
+  /// available to the build, the advice is to use the published wheel.
   private String missingLibraryHint(
       BuiltWheel wheel,
       List<String> paths,
@@ -217,8 +217,8 @@ public final class IncompleteWheelCheck {
 
   /// Returns the published wheel of this release that best matches the current Python and platform.
   ///
-  /// A `--find-links` folder may hold wheels that the user built, which are no reference for
-  /// comparison. Such folders are therefore searched only if no package index is used.
+  /// `--find-links` folders are searched only with `--no-index`, because they may contain the
+  /// user's own builds instead of the published wheels.
   private Optional<DistributionFile> findPublishedWheel(SourcePackage source) {
     PackageIndexClient index =
         sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();

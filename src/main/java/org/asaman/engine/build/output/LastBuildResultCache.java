@@ -13,17 +13,17 @@ import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.index.settings.PackageIndexOptions;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.OutputFolderLayout;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.RequirementLine;
 import tools.jackson.core.JacksonException;
@@ -40,7 +40,7 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
   public static Optional<LastBuildResultCache> of(
       BuildPlan plan,
       Supplier<String> machineState,
-      ProcessWideBuildContext context,
+      SharedBuildResources context,
       ProgressListener listener) {
     BuildRequest request = plan.request();
     BuildSettings settings = request.settings();
@@ -48,7 +48,7 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
         plan.inputs().stream().flatMap(input -> input.lines().stream()).toList();
     List<Path> findLinksFolders =
         plan.indexOptions().findLinks().stream()
-            .flatMap(link -> IndexOptions.localFolder(link).stream())
+            .flatMap(link -> PackageIndexOptions.localFolder(link).stream())
             .toList();
     if (plan.system().rootfs().isPresent()
         || request.bundle().isPresent()
@@ -61,9 +61,9 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
         || findLinksFolders.size() < plan.indexOptions().findLinks().size()) {
       return Optional.empty();
     }
-    // The key includes the parsed requirements and uv or pip settings, because environment
-    // variables can change them without any file changing. It includes today's date, because some
-    // responses from the package index expire after a day.
+    // Watching files is not enough, because environment variables also affect the requirements and
+    // the uv or pip settings. So put their parsed values in the key. Add today's date, because
+    // cached index responses can expire after a day.
     List<?> key =
         List.of(
             request,
@@ -77,9 +77,9 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
                         + requirement.configSettings())
                 .toList(),
             Stream.concat(
-                    plan.inputs().stream().map(ApplicableRequirements::installer),
+                    plan.inputs().stream().map(RequirementsForInterpreter::installer),
                     plan.packages().stream().map(PackageBuildPlan::installer))
-                .map(InstallerConfig::fingerprint)
+                .map(PackageManagerBuildConfig::fingerprint)
                 .toList());
     LastRunCache runCache = new LastRunCache(context, key, listener);
     request.sdists().forEach(runCache::watch);

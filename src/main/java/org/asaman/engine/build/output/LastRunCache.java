@@ -18,21 +18,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.formats.snapshot.FileSystemQuery;
+import org.asaman.formats.snapshot.FileChangeProbe;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
-/// Caches the result of a whole command, so that repeating the command finishes at once if nothing
-/// changed.
+/// Caches the result of a whole asaman command, so that an identical second run finishes at once.
 ///
-/// The result is reused if the options are the same, and so is every file, directory listing and
-/// environment variable that the command read. On a cache hit, the original notes and warnings are
-/// printed again.
+/// A result is reused only if all inputs are unchanged: options, files, directory listings and
+/// environment variables. The first run's notes and warnings are then printed again.
 public final class LastRunCache implements ProgressListener {
   private static final String FIELD_SEPARATOR = "\0";
 
@@ -46,11 +44,11 @@ public final class LastRunCache implements ProgressListener {
   private String variablePattern = "";
   private volatile boolean uncacheable;
 
-  /// The cached result of a command, with the inputs to check before reusing it.
+  /// A command's cached result, with the data needed to check that it is still up to date.
   ///
-  /// @param inputsHash a hash of all files and environment variables that the command read.
-  ///   Variables may hold secrets, so their values are not stored
-  /// @param variablePattern a regular expression that matches the names of those variables
+  /// @param inputsHash a hash of the files and environment variables that the command read. Storing
+  ///   only a hash keeps secrets out of the cache
+  /// @param variablePattern a regular expression for the names of the hashed environment variables
   private record Entry(
       String inputsHash,
       String result,
@@ -96,23 +94,24 @@ public final class LastRunCache implements ProgressListener {
 
   /// Creates the cache for one command.
   ///
-  /// @param request the values for the cache key, such as the command's options. Files and
-  ///   environment variables are tracked separately
-  public LastRunCache(ProcessWideBuildContext context, List<?> request, ProgressListener listener) {
+  /// @param keyParts the values that make up the cache key, such as the command's options. Need not
+  ///   include files or environment variables, which this class tracks itself
+  public LastRunCache(SharedBuildResources context, List<?> keyParts, ProgressListener listener) {
     this.store = context.store();
     this.environment = TrackedEnvironmentVariables.of(context.environment());
-    this.key = Digest.ofUtf8("run 9\n" + Path.of("").toAbsolutePath() + "\n" + request);
+    this.key = Digest.ofUtf8("run 9\n" + Path.of("").toAbsolutePath() + "\n" + keyParts);
     this.listener = listener;
   }
 
   /// Fingerprints a file or folder, so that a later change to it invalidates the cached result.
   /// Call this before reading `path`.
   public void watch(Path path) {
-    fileStates.computeIfAbsent(path.toAbsolutePath().normalize(), HostFileCache::fingerprintTree);
+    fileStates.computeIfAbsent(path.toAbsolutePath().normalize(), FileDependentResultCache::fingerprintTree);
   }
 
-  /// Makes the cached result depend on every file, directory listing and environment variable that
-  /// the command has read. Call this just before [#save].
+  /// Records every file, directory listing and environment variable that the current command has
+  /// read. A later change to any of them invalidates the command's cached result. Call this just
+  /// before [#save].
   public void watchReads() {
     List<Path> watchedPaths =
         Stream.concat(fileStates.keySet().stream(), Stream.of(store.root().toAbsolutePath()))
@@ -123,14 +122,16 @@ public final class LastRunCache implements ProgressListener {
       if (!isWatched.test(file)) {
         fileStates.put(
             file,
-            HostFileCache.fingerprintTree(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
+            FileDependentResultCache.fingerprintTree(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
       }
     }
     FileAccessTracker.forEachQuery((query, firstResult) -> {
       if (!isWatched.test(query.path())) {
-        // Record each file as the command first saw it, so that an edit during the run invalidates
-        // the cached result. Paths passed to `watch` and the cache folder are exceptions. The
-        // command itself may write to them, so record their current state.
+        // Record the state in which the command first saw each file, so that an edit during the run
+        // invalidates the cached result.
+        //
+        // The command itself may write to watched paths, including the cache folder. For those,
+        // record the current state instead.
         SortedMap<Path, String> watchedFiles = query.execute();
         watchedFiles.keySet().removeIf(isWatched.negate());
         SortedMap<Path, String> result = new TreeMap<>(firstResult);
@@ -145,7 +146,7 @@ public final class LastRunCache implements ProgressListener {
   /// Fingerprints `path` again after the command has written to it. Otherwise the command's own
   /// write would invalidate the cached result.
   public void recordWrite(Path path) {
-    fileStates.put(path.toAbsolutePath().normalize(), HostFileCache.fingerprintTree(path));
+    fileStates.put(path.toAbsolutePath().normalize(), FileDependentResultCache.fingerprintTree(path));
   }
 
   @Override
@@ -183,17 +184,19 @@ public final class LastRunCache implements ProgressListener {
         .inputsHash()
         .equals(
             hashInputs(
-                entry.files().stream().map(Path::of).map(HostFileCache::fingerprintTree).toList(),
+                entry.files().stream().map(Path::of).map(FileDependentResultCache::fingerprintTree).toList(),
                 entry.queries().stream()
-                    .map(FileSystemQuery::parse)
-                    .map(FileSystemQuery::execute)
+                    .map(FileChangeProbe::parse)
+                    .map(FileChangeProbe::execute)
                     .toList(),
                 entry.variablePattern()));
   }
 
-  /// Caches the command's result for the next run. Does nothing if the run was marked uncacheable,
-  /// for example after a network failure. Also does nothing if an input file has no reliable
-  /// fingerprint.
+  /// Caches the command's result for the next run.
+  ///
+  /// Does nothing if the run was marked uncacheable, for example after a network failure. Also does
+  /// nothing if an input file changed during the run, or if its timestamps are too imprecise to
+  /// reveal a later edit.
   public void save(String result) {
     if (!uncacheable && !fileStates.containsValue(Optional.<Digest>empty())) {
       Entry entry =

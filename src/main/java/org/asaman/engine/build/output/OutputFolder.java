@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.StaleTempFileCleaner;
@@ -75,8 +75,8 @@ public final class OutputFolder {
     if (!recordFolder.equals(folder)) {
       deleteQuietly(
           folder.resolve(
-              // This folder is for files to upload, so delete any *.build.json that an earlier
-              // build left here.
+              // Delete this wheel's old .build.json. The folder must hold only files that can be
+              // uploaded to a package index.
               fileName + BuildRecord.SUFFIX));
     }
     try {
@@ -104,8 +104,8 @@ public final class OutputFolder {
     }
   }
 
-  /// Copies a file from the cache to the output folder. Skips the copy if an identical file is
-  /// already there and only the current user can modify it.
+  /// Copies a file from the cache to the output folder. An existing identical file is kept, unless
+  /// other users could tamper with it.
   public Path write(String fileName, Digest content) {
     return write(folder.resolve(fileName), content);
   }
@@ -123,7 +123,7 @@ public final class OutputFolder {
     return target;
   }
 
-  /// Returns true if writing this file would overwrite different content from an earlier run.
+  /// Returns true if an earlier run left a file with this name but different content.
   boolean wouldReplace(String fileName, Digest content) {
     Path target = folder.resolve(fileName);
     return !writtenWheels.containsKey(fileName)
@@ -154,7 +154,7 @@ public final class OutputFolder {
   private boolean hasContent(Path target, Digest content) {
     return ExceptionTranslator.tryRead(() ->
             Files.size(target) == content.size()
-                && HostFileCache.backedBy(store).digest(target).equals(content))
+                && FileDependentResultCache.backedBy(store).digest(target).equals(content))
         .orElse(false);
   }
 }

@@ -7,7 +7,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.requirements.Hash;
 
 /// Warns if the index has yanked a release that was just built.
@@ -44,7 +44,7 @@ public final class YankedReleaseCheck {
                       + ": the index has yanked this release"
                       + (reason.isBlank()
                           ? ""
-                          : " (" + PrintableText.truncate(reason, MAX_REASON_LENGTH) + ")")
+                          : " (" + DisplayTextSanitizer.truncate(reason, MAX_REASON_LENGTH) + ")")
                       + "; lock another version"));
     } catch (AsamanException | MachineSetupException _) {
       indexUnreachable = true;

@@ -2,5 +2,5 @@
 /// (`*.build.json`). Also caches the result of a whole command, so that repeating it with unchanged
 /// inputs is fast.
 ///
-/// Start at [WheelOutputHandler].
+/// Start at [ValidatingWheelWriter].
 package org.asaman.engine.build.output;

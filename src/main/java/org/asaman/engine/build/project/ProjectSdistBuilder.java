@@ -12,10 +12,10 @@ import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -26,16 +26,16 @@ import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Builds an sdist from a project folder. When building a release, also warns about anything that
-/// would keep others from reproducing it, such as uncommitted changes.
+/// Builds an sdist from a project folder. If the sdist is meant for publishing, also warns about
+/// obstacles to reproducing it, such as uncommitted changes.
 public record ProjectSdistBuilder(
-    ProcessWideBuildContext context,
+    SharedBuildResources context,
     BuildSettings settings,
     PythonInterpreter python,
     SourceFetcher sourceFetcher,
@@ -64,25 +64,25 @@ public record ProjectSdistBuilder(
         sourceFetcher.readFolder(
             checkout.files(),
             projectFolder,
-            ProjectSdistSettings.read(
+            SdistBuildSettingsReader.read(
                 projectFolder, checkout.subdirectory(), context.environment())));
   }
 
   /// Builds the project's sdist, or reuses `existingSdist`. A run for several Python versions needs
   /// to build the sdist only once.
-  public ProjectSdist buildOrReuse(LocalProjectBuildPlan plan, Optional<ProjectSdist> existingSdist)
+  public LocalProjectSdist buildOrReuse(LocalProjectBuildPlan plan, Optional<LocalProjectSdist> existingSdist)
       throws InterruptedException {
     ProjectSnapshot snapshot = readProject(plan.folder());
     ExcludeNewerCutoff cutoff =
         plan.cutoff().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
     if (existingSdist.isPresent()) {
-      return new ProjectSdist(
+      return new LocalProjectSdist(
           existingSdist.get().buildResult(),
           existingSdist.get().file(),
-          new BuildPinSource.Project(
+          new PinnedVersionsOrigin.Project(
               plan, cutoff, sourcePreparer.withPins(plan, snapshot.source()).pins()));
     }
-    ProjectSdist sdist = build(plan, snapshot, cutoff);
+    LocalProjectSdist sdist = build(plan, snapshot, cutoff);
     if (isRelease()) {
       warnAboutLocalChanges(snapshot.checkout(), sdist.buildResult());
       warnAboutUnverifiableSettings(sourcePreparer.fetch(sdist.wheelPlan()));
@@ -90,17 +90,17 @@ public record ProjectSdistBuilder(
     return sdist;
   }
 
-  /// Builds the project's sdist with the build tools in its lock file. Without a lock file, uses
-  /// the newest tools published before `cutoff`.
-  public ProjectSdist build(
+  /// Builds the project's sdist, using the build tool versions pinned in the build lock. Without a
+  /// build lock, uses the newest versions published before `cutoff`.
+  public LocalProjectSdist build(
       LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
-    BuildPinSource.Project pins = new BuildPinSource.Project(plan, cutoff, source.pins());
+    PinnedVersionsOrigin.Project pins = new PinnedVersionsOrigin.Project(plan, cutoff, source.pins());
     BuiltWheel buildResult =
         sdistBuilder.build(source, selectTools(pins, source), BuildVariant.NONE);
     listener.onEvent(new ProgressEvent.Waiting(source.subject()));
-    return new ProjectSdist(
+    return new LocalProjectSdist(
         buildResult,
         new SdistFetchRequest.LocalFile(
             sdistBuilder.materialize(buildResult, context.store().createTempFolder("project")),
@@ -111,7 +111,7 @@ public record ProjectSdistBuilder(
 
   /// Builds a wheel directly from a project folder, without an sdist, as uv does for a local build
   /// dependency.
-  public BuiltWheel buildToolWheel(Path projectFolder, InstallerConfig installerConfig)
+  public BuiltWheel buildToolWheel(Path projectFolder, PackageManagerBuildConfig installerConfig)
       throws InterruptedException {
     LocalProjectBuildPlan plan =
         LocalProjectBuildPlan.unlocked(
@@ -124,13 +124,13 @@ public record ProjectSdistBuilder(
     return wheelBuilder.build(
         source,
         selectTools(
-            new BuildPinSource.Project(
+            new PinnedVersionsOrigin.Project(
                 plan, chooseCutoff(plan, snapshot, Optional.empty()), source.pins()),
             source),
         WheelRepairSettings.NONE);
   }
 
-  private BuildRequirementProvider selectTools(BuildPinSource.Project pins, SourcePackage source) {
+  private BuildRequirementProvider selectTools(PinnedVersionsOrigin.Project pins, SourcePackage source) {
     LocalProjectBuildPlan plan = pins.plan();
     return toolSelector.select(
         new PackageBuildPlan(
@@ -147,7 +147,7 @@ public record ProjectSdistBuilder(
   /// Returns the cutoff date (as in uv's `exclude-newer`) for resolving the build tools of a
   /// project without a lock file.
   private ExcludeNewerCutoff chooseCutoff(
-      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
+      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, Optional<LocalProjectSdist> existingSdist) {
     ExcludeNewerCutoff cutoff =
         settings
             .cutoff()
@@ -159,8 +159,8 @@ public record ProjectSdistBuilder(
                         .map(commitTime -> ExcludeNewerCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
             .orElse(ExcludeNewerCutoff.today(Instant.now()));
-    // If the sdist was already built with a later cutoff date, use that date for the wheels too.
-    // `asaman verify` will use the sdist's date when it rebuilds the wheels.
+    // Keep the sdist's `--exclude-newer` date if it is later than the date chosen above. `asaman
+    // verify` will rebuild the wheels with the sdist's date, and must get the same build tools.
     if (existingSdist.isPresent()
         && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
       return existingSdist.get().pins().cutoff();

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.wheel.BuiltDistribution;
@@ -37,7 +37,7 @@ public record ReproducibleSdistBuilder(
     TargetSystem system,
     BuildSettings settings,
     BuildFrontend frontend,
-    BuildLogs logs) {
+    BuildLogReporter logs) {
   private static final String SDIST = "sdist";
 
   public BuiltWheel build(
@@ -107,8 +107,9 @@ public record ReproducibleSdistBuilder(
     }
   }
 
-  /// Returns the extra files to put into the sdist. With `--hermetic`, that is asaman's lock file:
-  /// others need it to reproduce the build, and few build backends would include it.
+  /// Returns the files that asaman adds to the sdist: its own lock file in a `--hermetic` build,
+  /// and nothing otherwise. Anyone who reproduces the build needs that lock file, but most build
+  /// backends leave it out.
   private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
         .findFile(source.tree(), source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
@@ -126,9 +127,9 @@ public record ReproducibleSdistBuilder(
 
   /// Returns the modification time for the files in the sdist, in epoch seconds.
   ///
-  /// If the sdist is built for publishing, this is normally the `exclude-newer` date used to
-  /// resolve its build tools. `asaman verify` can then read the date from the sdist and resolve the
-  /// same tool versions.
+  /// A release build normally uses the `--exclude-newer` date of its build tools as this time.
+  /// `asaman verify` later recovers that date from the sdist, to rebuild with the same tool
+  /// versions.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
     if (settings.layout() != OutputFolderLayout.RELEASE

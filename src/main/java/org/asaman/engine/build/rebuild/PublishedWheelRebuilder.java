@@ -27,7 +27,7 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
@@ -40,7 +40,7 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.sdist.GitCommitArchiver;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -55,13 +55,13 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
-/// Rebuilds published wheels from source for `asaman verify`, using one Python interpreter. By
-/// default, a rebuilt wheel is left exactly as the build backend wrote it.
+/// Rebuilds published wheels from source for `asaman verify`. Each instance uses one Python
+/// interpreter and one set of compilers. By default, the rebuilt wheels are not post-processed.
 ///
-/// @param rebuilderFactory creates another rebuilder when different compilers are needed
+/// @param rebuilderFactory creates an instance that uses other compilers
 public record PublishedWheelRebuilder(
     BuildPlan plan,
-    ProcessWideBuildContext context,
+    SharedBuildResources context,
     UvRunner uv,
     SourceFetcher sourceFetcher,
     BuildToolSelector toolSelector,
@@ -74,9 +74,9 @@ public record PublishedWheelRebuilder(
 
   /// Specifies the build tools for a rebuild.
   public sealed interface ToolSelection {
-    /// The build tools are resolved from the package's build requirements.
+    /// Chooses the build tools by resolving the package's declared build requirements.
     ///
-    /// @param pins extra requirements to include in the resolution
+    /// @param pins additional requirements, such as `setuptools==69.0`
     /// @param cutoff the `--exclude-newer` date
     record Resolved(List<String> pins, Instant cutoff) implements ToolSelection {}
 
@@ -108,7 +108,7 @@ public record PublishedWheelRebuilder(
 
   /// Returns the root file system that builds run in, or empty if they use the host's.
   public Optional<RootfsDirectory> rootfs() {
-    return plan.system().rootfs().map(RootfsExecutionContext::rootfs);
+    return plan.system().rootfs().map(RootfsProgramRunner::rootfs);
   }
 
   /// Returns a fingerprint of the system compilers and libraries that builds use.
@@ -127,8 +127,10 @@ public record PublishedWheelRebuilder(
     return rebuilderFactory.apply(systemFactory.pinToolchain(plan, toolchain));
   }
 
-  /// Returns a rebuilder whose sandbox contains only the toolchain's conda packages, even if the
-  /// user chose a container image with `--root`.
+  /// Returns a rebuilder whose sandbox contains nothing but the given toolchain. Any container
+  /// image from `--root` is ignored.
+  ///
+  /// @param epoch the value of `SOURCE_DATE_EPOCH`
   public PublishedWheelRebuilder withHermeticToolchain(PinnedToolchain toolchain, long epoch) {
     return rebuilderFactory.apply(
         systemFactory.pinToolchain(
@@ -215,10 +217,8 @@ public record PublishedWheelRebuilder(
     return sourceFetcher.store();
   }
 
-  /// Validates build tools that a third party has pinned for a rebuild. Throws unless each tool is
-  /// required by the package and listed on the package index.
-  ///
-  /// @param allowedRequirements extra tools to accept although the package does not require them
+  /// Validates an untrusted list of pinned build tools. Each tool must exist on the package index.
+  /// It must also be needed by the package or by `allowedRequirements`. Throws otherwise.
   public void checkUntrustedTools(
       SourcePackage source,
       ToolSelection.Exact tools,

@@ -10,7 +10,7 @@ import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltDistribution;
@@ -20,7 +20,7 @@ import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironme
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -38,8 +38,8 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// Rebuilds wheels under varied conditions, such as another path or clock, so that `asaman stress`
 /// can test their reproducibility.
 ///
-/// @param fakeClockProbe supplies the reason why libfaketime cannot be used, or empty if it can
-/// @param cachePolicy controls whether cached rebuilds are reused
+/// @param fakeClockProbe tests whether libfaketime can fake the clock. Returns an error message, or
+///   empty on success
 public record ReproducibilityTestRebuilder(
     CacheStore store,
     TargetSystem system,
@@ -47,11 +47,11 @@ public record ReproducibilityTestRebuilder(
     BuildActionRunner runner,
     WheelBuilder wheelBuilder,
     ReproducibleSdistBuilder sdistBuilder,
-    List<ProjectSdist> projectSdists,
+    List<LocalProjectSdist> projectSdists,
     Supplier<Optional<String>> fakeClockProbe,
     CachePolicy cachePolicy) {
   private static final BuildVariant UNCHANGED_REBUILD =
-      BuildVariant.NONE.withExecutionProperty(ExecutionProperties.NONCE, "1");
+      BuildVariant.NONE.withExecutionProperty(SandboxExecutionSettings.NONCE, "1");
 
   public sealed interface RebuildResult {
     /// A successful rebuild.
@@ -70,11 +70,12 @@ public record ReproducibilityTestRebuilder(
     private static final long serialVersionUID = 1;
   }
 
-  /// Returns the sdist that this run built from the user's project and then turned into `wheel`.
-  /// Returns empty for other wheels, such as dependencies.
+  /// Returns the sdist that `wheel` was built from, if asaman created that sdist from the user's
+  /// project. Returns empty for other wheels, such as dependencies. Despite its name, [BuiltWheel]
+  /// also represents built sdists.
   public Optional<BuiltWheel> findProjectSdist(BuiltWheel wheel) {
     return projectSdists.stream()
-        .map(ProjectSdist::buildResult)
+        .map(LocalProjectSdist::buildResult)
         .filter(sdist -> sdist.digest().equals(wheel.source().sdist().digest()))
         .findFirst();
   }
@@ -94,8 +95,8 @@ public record ReproducibilityTestRebuilder(
     return wheelBuilder.createRecord(wheel);
   }
 
-  /// Returns the build inputs for a rebuild on a remote cluster. They are the original build's
-  /// inputs, but with the cluster's compilers.
+  /// Creates the build record for rebuilding a wheel on a remote cluster. It equals the original
+  /// build's record, except that it lists the cluster's compilers.
   public BuildRecord createRecord(BuiltWheel wheel, RemoteBuildClient cluster) {
     return wheelBuilder
         .recordFactory()
@@ -120,8 +121,11 @@ public record ReproducibilityTestRebuilder(
     return rebuild(wheel, UNCHANGED_REBUILD);
   }
 
-  /// Caches `wheel` as the result of [#rebuildUnchanged], to save a build later. The wheel must be
-  /// a real rebuild of an existing wheel, not a cache hit.
+  /// Caches a finished rebuild, so that a later call to [#rebuildUnchanged] does not have to build
+  /// again.
+  ///
+  /// The wheel must be freshly built. A wheel from the cache could be the original build, which
+  /// would prove nothing about reproducibility.
   public void cacheAsUnchangedRebuild(BuiltWheel wheel) throws InterruptedException {
     runner
         .cache()
@@ -179,8 +183,9 @@ public record ReproducibilityTestRebuilder(
       RemoteBuildClient cluster, BuiltWheel wheel, BuildActionExecutor.Observer observer)
       throws InterruptedException {
     if (runner.executesRemotely() && wheel.repaired().isPresent()) {
-      // The server that built the original wheel would also run auditwheel on the rebuilt wheel. A
-      // malicious server could make the two wheels match, so comparing them would prove nothing.
+      // This rebuild would not be independent: its `auditwheel repair` step would run on the server
+      // that built the original wheel. If that server is malicious, it could make the two wheels
+      // match.
       return new RebuildResult.Failure(
           "a repaired wheel can be compared with one server at a time only");
     }
@@ -230,11 +235,10 @@ public record ReproducibilityTestRebuilder(
     };
   }
 
-  /// Validates a rebuilt wheel and rewrites it in reproducible form. Also runs auditwheel if the
-  /// original build did.
+  /// Validates a rebuilt wheel, and normalizes details such as its timestamps and file order. Also
+  /// runs auditwheel if the original build did.
   ///
-  /// @param variant the rebuild's test conditions, such as a fake clock. They apply to auditwheel
-  ///   too
+  /// @param variant the conditions to run auditwheel under, such as a fake clock
   private RebuildResult postProcess(
       BuiltWheel original, BuildBackendResponse.Built rawWheel, BuildVariant variant)
       throws InterruptedException {

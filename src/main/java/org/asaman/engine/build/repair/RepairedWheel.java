@@ -8,12 +8,12 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 
-/// A wheel after `auditwheel repair` or stripping, with the settings, tools and libraries that were
-/// used.
+/// The result of running `auditwheel repair` on a wheel, or of stripping the symbols from its
+/// binaries.
 ///
-/// @param wheel the resulting file, not yet validated or canonicalized
+/// @param wheel the new wheel. It still has to be validated and repacked reproducibly
 public record RepairedWheel(
     WheelRepairSettings settings,
     String originalFileName,
@@ -35,7 +35,7 @@ public record RepairedWheel(
     /// AND MIT` counts, but `GPL-2.0 OR MIT` does not. Neither does the LGPL, or a GPL with an
     /// exception.
     public boolean isGpl() {
-      String expression = PrintableText.truncate(owner.license().orElse(""), 2000);
+      String expression = DisplayTextSanitizer.truncate(owner.license().orElse(""), 2000);
       for (Matcher matcher = INNERMOST_PARENTHESES.matcher(expression);
           matcher.find();
           matcher.reset(expression)) {

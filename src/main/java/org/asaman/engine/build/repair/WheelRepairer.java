@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.execution.action.BuildActionResult;
@@ -47,8 +47,8 @@ public record WheelRepairer(
       return request;
     }
 
-    /// Converts the system package that provides a library to JSON, using the field names of
-    /// auditwheel's SBOM.
+    /// Describes a system package, such as Debian's `libffi8`, with the JSON fields that auditwheel
+    /// uses for its SBOM.
     private static Map<String, String> toJson(BuildRecord.Owner owner) {
       return Map.of(
           "package_type", owner.type(),
@@ -58,17 +58,18 @@ public record WheelRepairer(
     }
   }
 
-  /// The result of inspecting a wheel for the system libraries that it needs.
+  /// The system libraries that a wheel needs, according to auditwheel.
   ///
-  /// @param platformTag the tag to pass to auditwheel, or empty if there is nothing to repair
+  /// @param platformTag the platform tag to request from `auditwheel repair`; empty if the wheel
+  ///   needs no repair
   private record Inspection(
       Optional<String> platformTag, List<Library> libraries, boolean cached) {}
 
-  /// Repairs or strips a wheel if an option such as `--repair` or `--hermetic` requires it. Returns
-  /// empty if there is nothing to do.
+  /// Bundles shared libraries into a wheel or strips its binaries, as options such as `--repair`
+  /// request. Returns empty if there is nothing to do.
   ///
-  /// A wheel with the platform tag `any` is normally skipped. A hermetic build may still repair
-  /// such a wheel if it contains compiled code, or if the `include` setting adds files.
+  /// Skips wheels tagged `any`, except in `--hermetic` builds where the wheel has compiled code or
+  /// the user has configured files to add (`include`).
   public Optional<RepairedWheel> repairIfNeeded(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
@@ -87,9 +88,10 @@ public record WheelRepairer(
         : Optional.of(repair(source, wheel, settings, variant, cachePolicy));
   }
 
-  /// Bundles shared libraries into a wheel and strips its binaries, as `settings` request.
+  /// Bundles shared libraries into a wheel and strips its binaries. Each step runs only if the
+  /// settings enable it.
   ///
-  /// @param wheel must already be validated and in canonical form
+  /// @param wheel a wheel that asaman has already validated and repacked reproducibly
   /// @throws AsamanException if the wheel cannot be repaired
   private RepairedWheel repair(
       SourcePackage source,
@@ -176,7 +178,7 @@ public record WheelRepairer(
             cachedResult -> isInspectionUpToDate(cachedResult, systemLibraries));
     JsonNode json = response.json();
     if (json.has("refused")) {
-      throw BuildLogs.errorWithoutLog(
+      throw BuildLogReporter.errorWithoutLog(
           source,
           "cannot be repaired"
               + (platform.equals(WheelRepairSettings.AUTO) ? "" : " to " + platform)
@@ -208,8 +210,8 @@ public record WheelRepairer(
         response.cached());
   }
 
-  /// Returns true if a cached list of the system libraries that a wheel needs is still valid. Each
-  /// library must still exist with the same hash. A cached failure is never reused.
+  /// Returns true if a cached inspection, which lists the system libraries that a wheel needs, can
+  /// be reused. The inspection must have succeeded, and each library must be unchanged on disk.
   private boolean isInspectionUpToDate(
       BuildActionResult cachedResult, SystemLibraryInspector systemLibraries) {
     return BuildBackendResponse.readJson(cachedResult, "found.json", runner.store())

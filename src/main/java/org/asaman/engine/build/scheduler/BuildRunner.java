@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -36,14 +36,14 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
   private final BuildToolPrefetcher prefetcher;
   private final BuildSettings settings;
   private final WheelBuilder builder;
-  private final BuildResultHandler<T> handler;
+  private final BuildCompletionCallback<T> handler;
   private final ProgressListener listener;
 
   public BuildRunner(
       BuildToolPrefetcher prefetcher,
       BuildSettings settings,
       WheelBuilder builder,
-      BuildResultHandler<T> handler,
+      BuildCompletionCallback<T> handler,
       ProgressListener listener,
       List<PackageBuildPlan> packages) {
     this.prefetcher = prefetcher;
@@ -57,8 +57,9 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
             : BuildTaskGraph.independent(packages);
   }
 
-  /// The result of building one package. `outcome` is the value that the [BuildResultHandler]
-  /// returned. It is empty for a package that was built only as a build tool.
+  /// The result of building one package. The `outcome` fields hold the return value of the
+  /// [BuildCompletionCallback]. A package that was built only for use as a build tool has no
+  /// `outcome`.
   private sealed interface TaskResult<T> {
     record Built<T>(BuiltWheel wheel, Optional<T> outcome) implements TaskResult<T> {}
 
@@ -67,8 +68,9 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
     record Failed<T>(PackageBuildOutcome.Failed failure) implements TaskResult<T> {}
   }
 
-  /// Builds the packages, at most `jobs` at a time, and passes each to the handler. Returns the
-  /// handler's results in plan order, followed by the results for failed build requirements.
+  /// Builds the packages, at most `jobs` at a time. Returns one result per requested package, in
+  /// the order requested. Each build requirement that failed to build adds one more result at the
+  /// end.
   public List<T> run(int jobs) throws InterruptedException {
     int taskCount = taskGraph.plans().size();
     new PackageBuildPipeline(
@@ -191,16 +193,17 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
       }
     }
     if (!failedPackages.isEmpty()) {
-      throw BuildLogs.errorWithoutLog(
+      throw BuildLogReporter.errorWithoutLog(
           source,
           "was not built, because it needs " + String.join(", ", failedPackages),
           "fix that first");
     }
   }
 
-  /// Returns the provider of a package's build tool wheels. Normally it downloads them from the
-  /// index. With `--build-deps=source` it returns the wheels that earlier tasks built, except for
-  /// tools that the user exempted.
+  /// Returns a provider of the wheels for a package's build requirements.
+  ///
+  /// The wheels are normally downloaded. With `--build-deps=source`, they come from earlier builds
+  /// in this run, unless an option such as `--allow-binary` permits a download.
   private BuildToolWheelProvider toolWheelProvider(PackageBuildPlan plan, SourcePackage source) {
     BuildToolWheelProvider indexProvider = builder.toolSelector().wheelProviderFor(plan);
     return taskGraph

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lock.file.BuildDependencyGraph;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.formats.requirements.Release;
 
@@ -33,19 +33,20 @@ record BuildTaskGraph(
         plans, plans.size(), Collections.nCopies(plans.size(), Set.of()), Map.of(), Map.of());
   }
 
-  /// Creates a graph that also builds all build tools from source, recursively. Every requested
-  /// package must be locked, because the tools are read from its lock file.
+  /// Creates a graph with tasks for the requested packages and, recursively, for their build
+  /// requirements. Every package must have an entry in a build lock, which lists those
+  /// requirements.
   static BuildTaskGraph withBuildRequirements(List<PackageBuildPlan> requestedPlans) {
     List<PackageBuildPlan> plans = new ArrayList<>(requestedPlans);
     List<Set<Integer>> prerequisites = new ArrayList<>();
     Map<TaskKey, Integer> taskIndexes = new HashMap<>();
     Map<Path, BuildDependencyGraph> graphsByLock = new HashMap<>();
     for (int task = 0; task < requestedPlans.size(); task++) {
-      BuildPinSource.Locked pins = requestedPlans.get(task).lockedPins().orElseThrow();
+      PinnedVersionsOrigin.Locked pins = requestedPlans.get(task).lockedPins().orElseThrow();
       Integer _ = taskIndexes.putIfAbsent(new TaskKey(pins.file(), pins.entry().release()), task);
     }
     for (int task = 0; task < plans.size(); task++) { // The loop appends to `plans`.
-      BuildPinSource.Locked pins = plans.get(task).lockedPins().orElseThrow();
+      PinnedVersionsOrigin.Locked pins = plans.get(task).lockedPins().orElseThrow();
       BuildDependencyGraph graph =
           graphsByLock.computeIfAbsent(pins.file(), _ -> new BuildDependencyGraph(pins.lock()));
       Set<Integer> taskPrerequisites = new TreeSet<>();
@@ -63,7 +64,8 @@ record BuildTaskGraph(
         plans, requestedPlans.size(), prerequisites, taskIndexes, graphsByLock);
   }
 
-  /// Returns true if the task was not requested, and only provides a build tool for other tasks.
+  /// Returns true if the task's package is built only because other builds need it as a tool, and
+  /// not because the user asked for it.
   boolean isBuildToolOnly(int task) {
     return task >= requestedCount;
   }
@@ -73,8 +75,8 @@ record BuildTaskGraph(
     return prerequisites.stream().anyMatch(taskPrerequisites -> taskPrerequisites.contains(task));
   }
 
-  /// Returns the dependency graph of the locked build tools. The graph exists only if build tools
-  /// are built from source.
+  /// Returns the dependency graph of the build tools in this package's build lock. Returns empty
+  /// unless those tools are built from source (`--build-deps=source`).
   Optional<BuildDependencyGraph> dependencyGraph(PackageBuildPlan plan) {
     return plan.lockedPins().flatMap(pins -> Optional.ofNullable(graphsByLock.get(pins.file())));
   }

@@ -15,8 +15,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 /// Downloads and extracts build tools while their package waits to be built. Errors are ignored,
 /// because the build repeats any missing step and reports the failure itself.
 public final class BuildToolPrefetcher implements AutoCloseable {
-  /// Uses platform threads, because reading sdists keeps the carriers of virtual threads busy,
-  /// which would delay the downloads.
+  /// Runs downloads on platform threads. Virtual threads would have to wait behind the CPU-heavy
+  /// virtual threads that read sdists.
   private final ExecutorService downloadExecutor = Executors.newFixedThreadPool(4);
 
   /// Extracts one build environment at a time, so that each can reuse the files and `.pyc` files of

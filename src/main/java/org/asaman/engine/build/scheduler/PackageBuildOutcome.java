@@ -14,7 +14,7 @@ import org.asaman.formats.requirements.Release;
 /// The result of building or downloading one package.
 public sealed interface PackageBuildOutcome {
 
-  /// Returns the package's display name, such as `six 1.16.0`.
+  /// Returns the text that identifies the package in messages, such as `numpy 2.0.0`.
   String subject();
 
   Duration time();
@@ -33,7 +33,8 @@ public sealed interface PackageBuildOutcome {
       Duration time,
       WheelCheckResults checks)
       implements PackageBuildOutcome {
-    /// Creates the outcome of a newly built wheel, without a build time or check results.
+    /// Creates the outcome for a new wheel on which no checks, such as the import test, have run.
+    /// The build duration is set to zero.
     public static Wheel unchecked(
         String name, String version, Path file, Digest digest, Digest record) {
       return new Wheel(
@@ -96,10 +97,10 @@ public sealed interface PackageBuildOutcome {
     return outcomes.stream().filter(Wheel.class::isInstance).map(Wheel.class::cast).toList();
   }
 
-  /// A package that produced no wheel.
+  /// A package that failed to build, or whose wheel could not be imported.
   ///
   /// @param project the package name; empty if unknown, as for a bare URL or path
-  /// @param load present if the wheel was built, but could not be imported
+  /// @param load the result of the import test, if that test caused the failure
   record Failed(
       String subject,
       Optional<ProjectName> project,

@@ -29,8 +29,9 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 
-/// Runs three steps for each package: download its sdist, choose its compilers and libraries, and
-/// build or lock it. Packages advance independently, and a failure stops only the affected package.
+/// Processes packages concurrently. For each one, downloads the sdist, chooses compilers and
+/// libraries, and then builds the wheel or pins the build tools. A failure stops only the affected
+/// package.
 public final class PackageBuildPipeline {
   private static final long SDIST_BYTES_PER_COST_UNIT = 256 << 10;
   private static final long COMPILER_MEMORY_BYTES = 900L << 20;
@@ -49,33 +50,34 @@ public final class PackageBuildPipeline {
   private final CountDownLatch pendingSources;
   private volatile boolean stopped;
 
-  /// The callbacks that process each package. A task is an index into the list of plans.
+  /// The callbacks that process each package. Their `task` parameter is the package's position in
+  /// the list passed to the pipeline's constructor.
   public interface Steps {
-    /// Prepares a package before it is scheduled.
-    ///
-    /// @return false to skip [#execute] for this package
+    /// Called after a package's source has been fetched. Returns true to queue the package for
+    /// [#execute], or false to skip it.
     boolean prepare(int task, SourcePackage source);
 
-    /// Builds or locks the package.
+    /// Builds the package, or resolves its entry for the build lock.
     ///
-    /// Runs on a long-lived platform thread, because a subprocess is killed when the thread that
-    /// started it ends.
+    /// Runs on a long-lived platform thread, because a subprocess is killed when its parent thread
+    /// ends.
     ///
-    /// @param newestUploadTime waits for all sdists to download, and returns their latest upload
-    ///   time
+    /// @param newestUploadTime supplies the upload time of the newest sdist in this run. Blocks
+    ///   until all sdists are downloaded
     void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
         throws InterruptedException;
 
-    /// Returns true if an error from [#execute] should say where the package was required, such as
-    /// a line of a requirements file.
+    /// Returns true if an error from [#execute] should include the location of the package's
+    /// requirement, such as line 3 of `requirements.txt`.
     boolean needsErrorLocation(int task);
 
     void onFailure(int task, PackageBuildOutcome.Failed failure);
   }
 
-  /// Creates a pipeline for one run.
+  /// Creates a pipeline for the given packages.
   ///
-  /// @param prerequisites for each task, the tasks that must finish first; must have no cycles
+  /// @param prerequisites for each plan, the list positions of the plans that must finish before
+  ///   it. Cycles are not allowed
   /// @param isRemote true if the builds run on other machines
   public PackageBuildPipeline(
       PackageSourcePreparer sourcePreparer,
@@ -93,8 +95,8 @@ public final class PackageBuildPipeline {
     this.pendingSources = new CountDownLatch(plans.size());
   }
 
-  /// Returns how many multi-core builds (Ninja, Cargo) may run at once. Running two builds uses the
-  /// CPU better, but requires enough memory for two compiler processes per core.
+  /// Returns how many multi-core builds (Ninja, Cargo) may run at once: two if there is enough
+  /// memory, and otherwise one. Each such build starts one compiler process per core.
   private static int maxMultiCoreBuilds() {
     long totalMemoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
@@ -169,8 +171,8 @@ public final class PackageBuildPipeline {
     listener.onEvent(new ProgressEvent.Phase(plan.sdistRequest().subject(), "pin"));
     SourcePackage source = sourcePreparer.withPins(plan, unpinnedSource);
     boolean needsWork = steps.prepare(task, source);
-    // Download the compilers now, so that the download does not occupy a job slot that another
-    // package could use.
+    // Call rootfsDigest only for its side effect of downloading the compilers. Only a few builds
+    // may run at once, so downloading during the build would keep other packages waiting.
     Optional<Digest> _ = sourcePreparer.system().rootfsDigest(source.pins());
     listener.onEvent(new ProgressEvent.Waiting(plan.sdistRequest().subject()));
     if (needsWork) {
@@ -179,9 +181,11 @@ public final class PackageBuildPipeline {
     }
   }
 
-  /// Estimates the relative build time, so that slow builds can start first and no cores idle at
-  /// the end. Native code weighs most. Large sdists and setuptools, the slowest backend, add to the
-  /// cost.
+  /// Returns a score that is higher for slower builds. Slow builds start first, which shortens the
+  /// whole run.
+  ///
+  /// Packages with native code score highest. A large sdist or the slow setuptools backend also
+  /// raises the score.
   private static long estimateCost(SourcePackage source) {
     boolean isSlowBackend = source.buildSystem().backend().startsWith("setuptools.");
     long baseCost =

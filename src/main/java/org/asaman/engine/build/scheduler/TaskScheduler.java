@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 
 /// Runs tasks concurrently in dependency order. Among the runnable tasks, the one with the longest
-/// chain of dependents starts first.
+/// chain of dependents starts first. Tasks are numbered from 0.
 ///
-/// Tasks are numbered from 0. A task must handle its own failure, because an exception aborts the
-/// run. Dependents run even if a prerequisite has failed.
+/// If a task throws, the whole run is aborted. If a task catches its own error, its dependents
+/// still run.
 final class TaskScheduler {
   private final List<Set<Integer>> prerequisites;
   private final int[] chainLengths;
@@ -55,16 +55,16 @@ final class TaskScheduler {
     return chainLengths;
   }
 
-  /// Allows a task to start once its prerequisites have finished. Every task must be passed to this
-  /// method or to [#skip].
+  /// Queues a task, which starts after its prerequisites have finished. Call either this method or
+  /// [#skip] for every task.
   ///
-  /// @param cost the estimated duration. Among tasks of equal priority, the costliest starts first
-  /// @param isMultiCore true if the task uses all cores
-  synchronized void markReady(int task, long cost, boolean isMultiCore) {
+  /// @param estimatedDuration breaks ties when choosing the next task: the longest one starts first
+  /// @param isMultiCore true if the task uses all CPU cores
+  synchronized void markReady(int task, long estimatedDuration, boolean isMultiCore) {
     if (isMultiCore) {
       multiCoreTasks.add(task);
     }
-    readyTaskCosts.put(task, cost);
+    readyTaskCosts.put(task, estimatedDuration);
     notifyAll();
   }
 

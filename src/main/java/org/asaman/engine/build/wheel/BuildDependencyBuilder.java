@@ -17,7 +17,7 @@ import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolConstraints;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.buildenv.resolver.ExcludeNewerDateCandidates;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerDateProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.UvError;
@@ -30,10 +30,10 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.WheelDownloadPlan;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
@@ -57,9 +57,8 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 
-/// Builds a package's build requirements ("tools") from source when no wheel from the index can be
-/// used. A tool may come from a folder, git repository or URL, publish only an sdist, or be listed
-/// in a setting such as `no-binary`.
+/// Builds a package's build requirements ("tools") from source. This is needed if a tool has no
+/// usable wheel, is listed in `no-binary`, or comes from a folder, git repository or URL.
 public final class BuildDependencyBuilder {
   /// Building a tool from source may require building another tool first. This limits the depth of
   /// that chain, so that one sdist cannot trigger endless builds.
@@ -110,7 +109,7 @@ public final class BuildDependencyBuilder {
   public interface BuildCallback {
     BuiltWheel build(PackageBuildPlan plan) throws InterruptedException;
 
-    BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException;
+    BuiltWheel build(Path folder, PackageManagerBuildConfig installer) throws InterruptedException;
   }
 
   /// What to do if a build tool has no usable wheel: build the tool from source, or fail.
@@ -123,17 +122,18 @@ public final class BuildDependencyBuilder {
   ///
   /// @param cutoffs the `exclude-newer` dates to try, in order, until resolution succeeds
   public record ResolveOptions(
-      ExcludeNewerDateCandidates cutoffs,
-      InstallerConfig installer,
+      ExcludeNewerDateProvider cutoffs,
+      PackageManagerBuildConfig installer,
       OnMissingWheel onMissingWheel) {
     boolean buildsTools() {
       return onMissingWheel == OnMissingWheel.BUILD;
     }
   }
 
-  /// A build tool whose wheel does not come from an index.
+  /// A build tool that was built locally or supplied by the user's project.
   ///
-  /// @param sdist empty if the project supplies the tool as a folder or a wheel file
+  /// @param sdist the sdist that the tool was built from; empty if the tool came from a folder or a
+  ///   wheel file
   public record LocalTool(BuildToolWheel wheel, Optional<SourcePackage> sdist) {}
 
   /// Returns a provider that prefers the wheels built by this class, and uses `fallback` for all
@@ -147,12 +147,13 @@ public final class BuildDependencyBuilder {
     return Optional.ofNullable(toolsByPin.get(pin));
   }
 
-  /// Resolves the build requirements of `requester`, building tools from source where necessary.
-  /// Resolution restarts after each such build, because a tool's dependencies are known only from
-  /// its wheel.
+  /// Resolves a package's build requirements.
+  ///
+  /// A required tool may have to be built from source. Its dependencies are unknown until its wheel
+  /// exists, so this method builds the tool and then resolves again.
   public ResolvedBuildRequirements resolve(
       SourcePackage requester, List<Requirement> requirements, ResolveOptions options) {
-    InstallerConfig installer = withDependencySources(requester, options.installer());
+    PackageManagerBuildConfig installer = withDependencySources(requester, options.installer());
     Map<String, String> markers = interpreter.markers();
     SortedMap<ProjectName, BuildToolWheel> builtTools = new TreeMap<>();
     Predicate<ProjectName> needsCustomSource =
@@ -225,10 +226,11 @@ public final class BuildDependencyBuilder {
   /// A tool that must be built from source, with the error to throw if that is not possible.
   private record MissingTool(Requirement requirement, AsamanException failure) {}
 
-  /// Finds a build tool that failed to resolve because it must first be built from source. Such a
-  /// tool either publishes no wheel, or comes from a path, git repository or URL.
+  /// Examines a dependency resolution error, and returns the build tool that must be built from
+  /// source to fix it, if any. Such a tool has no published wheel, or comes from a path, git
+  /// repository or URL.
   private static Optional<Requirement> findMissingTool(
-      Problem problem, InstallerConfig installer, Predicate<ProjectName> needsCustomSource) {
+      Problem problem, PackageManagerBuildConfig installer, Predicate<ProjectName> needsCustomSource) {
     if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError)
         || resolutionError.indexUnreachable()) {
       return Optional.empty();
@@ -241,14 +243,14 @@ public final class BuildDependencyBuilder {
         .or(() -> UvError.findRequirementWithoutWheel(resolutionError));
   }
 
-  /// Builds wheels for the tools that must be built from source according to the build lock.
-  /// Returns a copy of `tools` that refers to the new wheels.
+  /// Builds each build tool that is locked as source code instead of as a wheel. Returns the given
+  /// requirements, updated to use the newly built wheels.
   ResolvedBuildRequirements buildLockedTools(
       SourcePackage requester,
       ResolvedBuildRequirements tools,
       PinnedBuildInputsFile pinFile,
       BuildLock lock,
-      InstallerConfig installer) {
+      PackageManagerBuildConfig installer) {
     List<PinnedBuildRequirement> pins =
         tools.pins().stream()
             .map(pin ->
@@ -263,7 +265,7 @@ public final class BuildDependencyBuilder {
       SourcePackage requester,
       PinnedBuildRequirement pin,
       LockedTool lockedTool,
-      InstallerConfig installer) {
+      PackageManagerBuildConfig installer) {
     ProjectName name = pin.name();
     LockedBuildRequirement lockedRequirement = lockedTool.lock().requirement(pin.release());
     if (installer.nonIndexSources().containsKey(name)
@@ -280,8 +282,8 @@ public final class BuildDependencyBuilder {
             pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
       throw lockedTool.staleLockError();
     }
-    // Skip the build if the tool is pinned as a wheel. Also skip it with --build-deps=source, where
-    // a separate step builds all tools in dependency order.
+    // A tool that is pinned as a wheel needs no build. With --build-deps=source, tools are not
+    // built here either, because a separate step builds them all.
     if (!lockedRequirement.isSourceOnly() || buildAllFromSource) {
       return pin;
     }
@@ -291,9 +293,9 @@ public final class BuildDependencyBuilder {
         new SdistFetchRequest.BuildTool(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
     toolIndexCheck.requireListed(sourceFetcher.fetch(request).toPin(lockedTool.pinFile(), sdist));
-    // When verifying, the build lock must also pin this tool's own build requirements. Unpinned
-    // ones would be resolved as of a date in the build lock. An attacker could edit that date to
-    // select other versions.
+    // `asaman verify` requires the build lock to pin this tool's own build requirements too.
+    // Otherwise their versions would depend on the lock's `exclude-newer` date, which an attacker
+    // could edit.
     if (lockedTool.entry().isEmpty()
         && lockedTool.pinFile().strict()
         && lockedTool.pinFile().kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK) {
@@ -305,11 +307,10 @@ public final class BuildDependencyBuilder {
         .toPin();
   }
 
-  /// Returns true if the build lock says that an sdist, given by URL or path, is also on the
-  /// package index. The build lock says so by recording an upload time.
+  /// Returns true if the sdist of a URL or path requirement is also published on the package index.
   ///
-  /// The build lock is untrusted, so this method asks the index, and throws if the sdist is not
-  /// there.
+  /// Asks the index only if the build lock has an upload time for the sdist. If the index then
+  /// lacks the sdist, the untrusted build lock is wrong, and this method throws.
   private boolean isConfirmedByIndex(RequirementLine line, LockedTool lockedTool) {
     Optional<DistributionFile> datedSdist =
         lockedTool.lock().requestedPackages().stream()
@@ -328,9 +329,9 @@ public final class BuildDependencyBuilder {
 
   /// Identifies one build tool in a build lock.
   private record LockedTool(PinnedBuildInputsFile pinFile, BuildLock lock, Release release) {
-    Optional<BuildPinSource.Locked> entry() {
+    Optional<PinnedVersionsOrigin.Locked> entry() {
       return Optional.ofNullable(lock.packages().get(release))
-          .map(lockedPackage -> new BuildPinSource.Locked(pinFile, lock, lockedPackage));
+          .map(lockedPackage -> new PinnedVersionsOrigin.Locked(pinFile, lock, lockedPackage));
     }
 
     AsamanException staleLockError() {
@@ -340,17 +341,17 @@ public final class BuildDependencyBuilder {
     }
   }
 
-  /// Adds a git dependency's own `[tool.uv.sources]` to the installer settings, because that table
-  /// may say where to get build tools. For other packages, returns the settings unchanged.
-  private InstallerConfig withDependencySources(
-      SourcePackage requester, InstallerConfig installer) {
+  /// If the package comes from git, adds its `[tool.uv.sources]` table to the installer settings.
+  /// That table may say where to download the package's build tools.
+  private PackageManagerBuildConfig withDependencySources(
+      SourcePackage requester, PackageManagerBuildConfig installer) {
     return requester.isCommit()
         ? installer.withSourcesOf(
             new NativeDependencyScanner(requester, sourceFetcher.store()).readPyproject())
         : installer;
   }
 
-  private boolean hasCustomSource(ProjectName name, InstallerConfig installer) {
+  private boolean hasCustomSource(ProjectName name, PackageManagerBuildConfig installer) {
     return installer.nonIndexSources().containsKey(name)
         && !isCopyOfIndexSdist(
             name,
@@ -367,7 +368,7 @@ public final class BuildDependencyBuilder {
   /// Returns true if the user specified a build tool as the URL or path of an sdist, and the
   /// package index has the same sdist. Such a tool is treated as if it came from the index.
   private static boolean isCopyOfIndexSdist(
-      ProjectName name, InstallerConfig installer, Predicate<RequirementLine> isListed) {
+      ProjectName name, PackageManagerBuildConfig installer, Predicate<RequirementLine> isListed) {
     return installer
         .findRequirement(name)
         .filter(line -> line.target().fileName().filter(ArchiveFileExtensions::isSdist).isPresent())
@@ -378,9 +379,9 @@ public final class BuildDependencyBuilder {
   private BuildToolWheel buildFromCustomSource(
       SourcePackage requester,
       ProjectName name,
-      InstallerConfig installer,
+      PackageManagerBuildConfig installer,
       Optional<LockedTool> lockedTool) {
-    InstallerConfig.NonIndexSource location =
+    PackageManagerBuildConfig.NonIndexSource location =
         Objects.requireNonNull(installer.nonIndexSources().get(name));
     if (location.folder().isPresent()) {
       Path folder = location.folder().get();
@@ -406,7 +407,7 @@ public final class BuildDependencyBuilder {
               lockedTool.flatMap(tool -> tool.lock().findPublishedWheel(line)),
               lockedTool.map(LockedTool::pinFile)));
     }
-    Optional<BuildPinSource.Locked> entry = lockedTool.flatMap(tool -> tool.entry());
+    Optional<PinnedVersionsOrigin.Locked> entry = lockedTool.flatMap(tool -> tool.entry());
     return build(
         requester,
         name,
@@ -433,9 +434,10 @@ public final class BuildDependencyBuilder {
     return tool;
   }
 
-  /// Chooses the sdist for a build tool that must be built from source. Prefers the version in the
-  /// application's dependencies, if the build constraints allow it. Otherwise takes the newest
-  /// version before the cutoff date.
+  /// Chooses the sdist for a build tool that must be built from source.
+  ///
+  /// If the application also depends on the tool, uses the same version where the build constraints
+  /// allow. Otherwise uses the newest version before the `--exclude-newer` date.
   private Optional<SdistFetchRequest> findSdist(
       Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
     ProjectConfig config = options.installer().config();

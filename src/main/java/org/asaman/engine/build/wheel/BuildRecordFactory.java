@@ -17,7 +17,7 @@ import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.Requirement;
 
 /// Creates a wheel's build record, which lists every input of its build.
 public record BuildRecordFactory(
-    ProcessWideBuildContext context,
+    SharedBuildResources context,
     TargetSystem system,
     BuildSettings settings,
     BuildEnvironmentVariables variables,

@@ -12,16 +12,16 @@ import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.buildenv.resolver.ExcludeNewerDateCandidates;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerDateProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -41,7 +41,7 @@ public final class BuildToolSelector {
   private final BuildToolDownloader downloader;
   private final LockedDistributionVerifier distributionVerifier;
   private final BuildDependencyBuilder toolBuilder;
-  private final ExcludeNewerCheck excludeNewerCheck;
+  private final BuildToolAgeCheck excludeNewerCheck;
 
   public BuildToolSelector(
       TargetSystem system,
@@ -50,7 +50,7 @@ public final class BuildToolSelector {
       BuildToolDownloader downloader,
       LockedDistributionVerifier distributionVerifier,
       BuildDependencyBuilder toolBuilder,
-      ExcludeNewerCheck excludeNewerCheck) {
+      BuildToolAgeCheck excludeNewerCheck) {
     this.system = system;
     this.settings = settings;
     this.sourceFetcher = sourceFetcher;
@@ -64,11 +64,11 @@ public final class BuildToolSelector {
     return select(plan, source, Optional::empty, wheelProviderFor(plan), OnMissingWheel.BUILD);
   }
 
-  /// Selects the build tools for one package of a batch.
+  /// Selects the build tools for a package.
   ///
-  /// @param newestUploadTime when the batch's newest sdist was uploaded. This is a fallback
-  ///   `exclude-newer` date for resolving the tools
-  /// @param fallbackProvider supplies the wheels of tools that were not built from source
+  /// @param newestUploadTime the upload time of the newest sdist among all packages being built. If
+  ///   resolving the tools fails, it is retried with this time as `--exclude-newer`
+  /// @param fallbackProvider supplies a tool's wheel if asaman has not built that tool from source
   public BuildRequirementProvider select(
       PackageBuildPlan plan,
       SourcePackage source,
@@ -76,12 +76,12 @@ public final class BuildToolSelector {
       BuildToolWheelProvider fallbackProvider,
       OnMissingWheel onMissingWheel) {
     BuildToolWheelProvider wheelProvider = toolBuilder.withFallback(fallbackProvider);
-    InstallerConfig installer = plan.installer();
+    PackageManagerBuildConfig installer = plan.installer();
     if (!settings.isolation()) {
       return new BuildRequirementProvider.Preinstalled(wheelProvider);
     }
     return switch (plan.pins()) {
-      case BuildPinSource.Locked pins ->
+      case PinnedVersionsOrigin.Locked pins ->
           new BuildRequirementProvider.Locked(
               toolBuilder.buildLockedTools(
                   source,
@@ -94,7 +94,7 @@ public final class BuildToolSelector {
               pins.pinFile(),
               Optional.of(pins.entry().crates()),
               withExcludeNewerCheck(wheelProvider, source, pins, installer));
-      case BuildPinSource.Project pins when pins.plan().lock().isPresent() -> {
+      case PinnedVersionsOrigin.Project pins when pins.plan().lock().isPresent() -> {
         BuildLock lock = pins.plan().lock().get();
         PinnedBuildInputsFile pinFile = pins.plan().pinFile();
         yield new BuildRequirementProvider.Locked(
@@ -111,16 +111,16 @@ public final class BuildToolSelector {
             withExcludeNewerCheck(
                 wheelProvider,
                 source,
-                new BuildPinSource.Locked(pinFile, lock, lock.projectEntry()),
+                new PinnedVersionsOrigin.Locked(pinFile, lock, lock.projectEntry()),
                 installer));
       }
-      case BuildPinSource.Project pins ->
+      case PinnedVersionsOrigin.Project pins ->
           resolvingProvider(
               source,
               new BuildDependencyBuilder.ResolveOptions(
                   () -> List.of(pins.cutoff()), installer, onMissingWheel),
               wheelProvider);
-      case BuildPinSource.Recorded pins when pins.tools().isPresent() ->
+      case PinnedVersionsOrigin.Recorded pins when pins.tools().isPresent() ->
           new BuildRequirementProvider.Locked(
               ResolvedBuildRequirements.of(pins.tools().get()),
               pins.dynamicRequires(),
@@ -128,7 +128,7 @@ public final class BuildToolSelector {
               pins.file(),
               Optional.of(pins.crates()),
               wheelProvider);
-      case BuildPinSource.Recorded _, BuildPinSource.None _ ->
+      case PinnedVersionsOrigin.Recorded _, PinnedVersionsOrigin.None _ ->
           resolvingProvider(
               source,
               new BuildDependencyBuilder.ResolveOptions(
@@ -140,8 +140,8 @@ public final class BuildToolSelector {
   private BuildToolWheelProvider withExcludeNewerCheck(
       BuildToolWheelProvider wheelProvider,
       SourcePackage source,
-      BuildPinSource.Locked pins,
-      InstallerConfig installer) {
+      PinnedVersionsOrigin.Locked pins,
+      PackageManagerBuildConfig installer) {
     return (subject, pin) -> {
       BuildToolWheel tool = wheelProvider.fetch(subject, pin);
       excludeNewerCheck.checkTool(source, pin.release(), tool, pins, installer);
@@ -149,13 +149,14 @@ public final class BuildToolSelector {
     };
   }
 
-  /// Returns a provider that resolves a package's build tools again, ignoring the versions in the
-  /// lock file. If the lock was created with `--exclude-newer`, that date still applies.
+  /// Returns a provider that resolves a package's build tools from scratch, ignoring the versions
+  /// pinned in the build lock. If the user passed `--exclude-newer` when locking, the provider uses
+  /// the same date.
   BuildRequirementProvider selectIgnoringPins(PackageBuildPlan plan, SourcePackage source) {
-    ExcludeNewerDateCandidates cutoffs =
+    ExcludeNewerDateProvider cutoffs =
         plan.lockedPins()
             .flatMap(pins -> pins.entry().explicitCutoff())
-            .<ExcludeNewerDateCandidates>map(date -> () -> List.of(date))
+            .<ExcludeNewerDateProvider>map(date -> () -> List.of(date))
             .orElseGet(() -> cutoffCandidates(source, Optional::empty));
     return resolvingProvider(
         source,
@@ -163,8 +164,10 @@ public final class BuildToolSelector {
         toolBuilder.withFallback(downloader));
   }
 
-  /// Returns a provider that resolves build tools from published wheels only. It tries each of
-  /// `dates` in order as the `exclude-newer` date, until resolution succeeds.
+  /// Returns a provider that resolves build tools to published wheels, and never builds a tool from
+  /// source.
+  ///
+  /// @param dates the `--exclude-newer` dates to try in order, until resolution succeeds
   public BuildRequirementProvider selectAsOf(SourcePackage source, Instant... dates) {
     List<ExcludeNewerCutoff> cutoffs =
         Stream.of(dates)
@@ -173,27 +176,27 @@ public final class BuildToolSelector {
     return resolvingProvider(
         source,
         new BuildDependencyBuilder.ResolveOptions(
-            () -> cutoffs, InstallerConfig.NONE, OnMissingWheel.FAIL),
+            () -> cutoffs, PackageManagerBuildConfig.NONE, OnMissingWheel.FAIL),
         downloader);
   }
 
-  /// Returns a provider that installs exactly the build tools in `pins`. The pins are trusted, so
-  /// they are not checked against the package index.
+  /// Returns a provider that installs exactly the given build tools, without checking that the
+  /// package index lists them.
   ///
-  /// @param recipe the file that the pins were read from
+  /// @param recipeFile the trusted file with build instructions that pins these tools
   public BuildRequirementProvider.Locked fromTrustedRecipe(
-      Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
+      Path recipeFile, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     return fromRecipe(
-        new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
+        new PinnedBuildInputsFile(recipeFile, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
         pins,
         allowedRequirements,
         downloader);
   }
 
-  /// Returns a provider that installs exactly the build tools in `pins`. The pins come from a third
-  /// party, so the package index must list each pinned file.
+  /// Returns a provider that installs exactly the build tools in `pins`. Because the pins are
+  /// untrusted, the provider rejects any wheel that is missing from the package index.
   ///
-  /// @param recipe the file that the pins were read from
+  /// @param recipe the third-party build instructions that the pins were read from
   public BuildRequirementProvider.Locked fromUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     PinnedBuildInputsFile pinFile =
@@ -231,15 +234,15 @@ public final class BuildToolSelector {
   /// that the package index lists each pinned wheel.
   public BuildToolWheelProvider wheelProviderFor(PackageBuildPlan plan) {
     return switch (plan.pins()) {
-      case BuildPinSource.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
-      case BuildPinSource.Project pins ->
+      case PinnedVersionsOrigin.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
+      case PinnedVersionsOrigin.Project pins ->
           pins.plan()
               .lock()
               .map(lock -> wheelProviderFor(pins.plan().pinFile(), lock))
               .orElse(downloader);
-      case BuildPinSource.Recorded pins ->
+      case PinnedVersionsOrigin.Recorded pins ->
           downloader.withIndexCheck(distributionVerifier, pins.file());
-      case BuildPinSource.None _ -> downloader;
+      case PinnedVersionsOrigin.None _ -> downloader;
     };
   }
 
@@ -249,9 +252,9 @@ public final class BuildToolSelector {
         .withIndexCheck(distributionVerifier, pinFile);
   }
 
-  private ExcludeNewerDateCandidates cutoffCandidates(
+  private ExcludeNewerDateProvider cutoffCandidates(
       SourcePackage source, Supplier<Optional<Instant>> newestUploadTime) {
-    return new ExcludeNewerDateCandidates() {
+    return new ExcludeNewerDateProvider() {
       @Override
       public ExcludeNewerCutoff first() {
         return settings
@@ -270,11 +273,11 @@ public final class BuildToolSelector {
   }
 
   /// Returns the `exclude-newer` dates to try, in order, when resolving a package's build tools.
-  /// They are based on the sdist's upload time.
+  /// The dates are based on the sdist's upload time.
   ///
-  /// If a mirror reports no upload time, it is taken from the application's lock file (such as
-  /// `uv.lock`). Today's date is then added as a fallback, because the mirror may lack older tool
-  /// versions.
+  /// Some index mirrors report no upload times. In that case, first tries the upload time in the
+  /// application's lock file (such as `uv.lock`). Then tries today's date, because the mirror may
+  /// have only recent build tools.
   private List<ExcludeNewerCutoff> defaultCutoffs(
       SourcePackage source, Optional<Instant> newestUploadTime) {
     Optional<Instant> uploadTime =

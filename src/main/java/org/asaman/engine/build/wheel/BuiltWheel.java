@@ -10,19 +10,18 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelRepackChange;
+import org.asaman.formats.wheel.WheelNormalizationNote;
 
-/// A validated wheel in the cache, with the inputs of its build. This record can also hold an sdist
-/// built from a project folder.
+/// A validated wheel in the cache, with the inputs of its build. Also used for an sdist built from
+/// a project folder.
 ///
 /// @param rawDigest the digest of the wheel as the build backend wrote it
-/// @param toolWheel the wheel to install when this package is a build requirement. This is the
-///   wheel from before auditwheel ran, except in hermetic builds
+/// @param toolWheel the wheel to install if another build requires this package. It includes
+///   auditwheel's changes only with `--hermetic`
 /// @param prebuiltBinaries the native files that the build copied unchanged from the sdist
 /// @param changes what asaman changed to make the wheel reproducible
-/// @param action the build's cache key
+/// @param action the sandboxed command that built the wheel
 /// @param cached true if neither the build backend nor auditwheel had to run
-/// @param startNanos the value of `System.nanoTime()` when the build started
 public record BuiltWheel(
     SourcePackage source,
     String fileName,
@@ -31,7 +30,7 @@ public record BuiltWheel(
     BuildBackendResponse.Built toolWheel,
     boolean pure,
     List<String> prebuiltBinaries,
-    List<WheelRepackChange> changes,
+    List<WheelNormalizationNote> changes,
     List<String> warnings,
     BuildAction action,
     boolean cached,

@@ -21,7 +21,7 @@ import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.formats.wheel.WheelRepackChange;
+import org.asaman.formats.wheel.WheelNormalizationNote;
 
 /// Validates the wheels that backends build and rewrites them in canonical, reproducible form.
 /// Results are cached, so each wheel is processed only once.
@@ -30,14 +30,14 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
   /// A validated wheel, rewritten in reproducible form. Do not rename these fields: they are the
   /// JSON keys in the cache.
   ///
-  /// @param remarks warnings from validation
-  /// @param compiled the native files that the build compiled
-  /// @param copied the native files that the build copied unchanged from the sdist
+  /// @param remarks warnings from validating the wheel
+  /// @param compiled the binaries, such as `.so` files, that were compiled during the build
+  /// @param copied the binaries that were copied unchanged from the sdist
   public record CanonicalForm(
       String fileName,
       Digest digest,
       boolean pure,
-      List<WheelRepackChange> changes,
+      List<WheelNormalizationNote> changes,
       List<String> remarks,
       List<String> compiled,
       List<String> copied) {
@@ -55,8 +55,9 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
         .orElseGet(() -> JsonCache.put(store, key, validateAndRewrite(source, rawWheel)));
   }
 
-  /// Implements the setting `build-tag = "auto"`. Returns a copy of the wheel with a build tag (the
-  /// optional part of the file name after the version) derived from the wheel's hash.
+  /// Returns a copy of the wheel with a build tag in its name, as in
+  /// `demo-1.0-TAG-py3-none-any.whl`. The tag is derived from the wheel's hash. Used for the
+  /// setting `build-tag = "auto"`.
   public BuildBackendResponse.Built withAutoBuildTag(BuildBackendResponse.Built untaggedWheel) {
     WheelName name = WheelName.parse(untaggedWheel.fileName());
     WheelBuildTag tag = WheelBuildTag.automatic(name, untaggedWheel.digest());

@@ -47,10 +47,10 @@ public record GitDependencyArchiver(
     TargetSystem system,
     BuildToolSelector toolSelector,
     BuildFrontend frontend) {
-  /// The maximum number of recent git tags to hide from a build.
+  /// The maximum number of git tags to hide when trying to reproduce a package's locked version.
   ///
-  /// setuptools-scm derives a package's version from git tags, so a tag added after locking can
-  /// change the version. Hiding that tag restores the locked version.
+  /// setuptools-scm computes the version from git tags. If a tag was pushed after the lock file was
+  /// written, the same commit can get a different version.
   private static final int MAX_LATER_TAGS = 2;
 
   /// The cache entry for an archived commit. Do not rename these fields: they are the JSON keys in
@@ -61,8 +61,8 @@ public record GitDependencyArchiver(
 
   /// Packs a git dependency's commit into a source archive, or reuses the cached archive.
   ///
-  /// @param cachePolicy whether to reuse the package version that was computed earlier for this
-  ///   commit. Versions are often derived from git tags, so a new tag can change the result
+  /// @param cachePolicy whether to reuse the package's cached version number. A new git tag can
+  ///   change the version number of the same commit
   SourcePackage fetch(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -118,10 +118,11 @@ public record GitDependencyArchiver(
         "commit 1", target.source().commit(), target.source().subdirectory(), version.toString());
   }
 
-  /// Throws if a git dependency's actual version differs from `lockedVersion`. A wrong version
-  /// could select the wrong settings and patches.
+  /// Throws if a git dependency's actual version differs from `lockedVersion`. This matters because
+  /// asaman chooses settings and patches by version.
   ///
-  /// A difference is allowed if newer git tags caused it and both versions have the same settings.
+  /// Some packages derive their version from git tags, so a tag added after locking can change it.
+  /// Such a change is allowed if the same settings apply to both versions.
   private void requireLockedVersion(
       Version lockedVersion,
       SdistFetchRequest.FromRequirement request,
@@ -146,8 +147,9 @@ public record GitDependencyArchiver(
         .equals(config.forPackage(target.project(), lockedVersion).lockLines())) {
       for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
         int count = hiddenTags;
-        // Git tags added since locking can change the version, so retry without the newest tags. If
-        // the build backend fails without them, treat that as a version mismatch.
+        // A git tag added after locking can change the package's version. Hide the newest `count`
+        // tags, and see whether that restores the locked version. A build error counts as a
+        // mismatch.
         if (ValueOrProblem.capture(
                 request.subject(),
                 _ -> {},
@@ -166,11 +168,11 @@ public record GitDependencyArchiver(
             target.project().value()));
   }
 
-  /// Returns a git dependency's archive during an offline build from a bundle (see `asaman
-  /// bundle`).
+  /// Looks up a git dependency's source archive in the cache, using the hash in the build lock.
   ///
-  /// Finds the archive in the cache by the hash in the build lock. Do not use this for other
-  /// builds: a tampered build lock could substitute any cached file for the git commit.
+  /// Use this only for offline builds from a bundle, where the commit cannot be fetched. The
+  /// archive is not checked against the commit, so a tampered build lock could select any cached
+  /// file.
   private ArchivedCommit readFromBundle(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -185,23 +187,23 @@ public record GitDependencyArchiver(
         version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));
   }
 
-  /// Returns the version of a git dependency at its pinned commit. Reads it from `pyproject.toml`,
-  /// or builds a wheel if the version is dynamic.
+  /// Returns the package version of a git dependency. If `pyproject.toml` has no static version,
+  /// builds a wheel to find out.
   ///
-  /// @param hiddenTags how many of the newest git tags to hide from the build backend. Tags added
-  ///   after the dependency was locked can change a dynamic version
+  /// @param hiddenTagCount how many of the newest git tags to hide from the build. Tools such as
+  ///   setuptools-scm derive the version from tags, so a tag added after locking could change it
   private Version determineVersion(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
       PackageBuildPlan plan,
-      int hiddenTags)
+      int hiddenTagCount)
       throws InterruptedException {
     SourcePackage unversionedSource =
         readArchive(
             request,
             target,
             Kind.UNVERSIONED_COMMIT,
-            archiveCommit(target, Optional.empty(), hiddenTags));
+            archiveCommit(target, Optional.empty(), hiddenTagCount));
     Optional<Version> staticVersion =
         new NativeDependencyScanner(unversionedSource, store)
             .readPyproject()

@@ -9,8 +9,8 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -28,7 +28,7 @@ public final class LockedBuildTools {
   private LockedBuildTools() {}
 
   static ResolvedBuildRequirements forPackage(
-      SourcePackage source, BuildPinSource.Locked pins, PythonInterpreter interpreter) {
+      SourcePackage source, PinnedVersionsOrigin.Locked pins, PythonInterpreter interpreter) {
     LockedPackage entry = pins.entry();
     PyprojectBuildSystem buildSystem = source.buildSystem();
     if (!source.release().equals(entry.release())) {
@@ -70,7 +70,7 @@ public final class LockedBuildTools {
     return requirements;
   }
 
-  private static AsamanException staleLockError(BuildPinSource.Locked pins, String reason) {
+  private static AsamanException staleLockError(PinnedVersionsOrigin.Locked pins, String reason) {
     return new AsamanException(
         new Problem.StaleLock(
             pins.pinFile(),
@@ -83,9 +83,9 @@ public final class LockedBuildTools {
   static ResolvedBuildRequirements forProject(
       SourcePackage source, BuildLock lock, PinnedBuildInputsFile pinFile, TargetSystem system) {
     LockedPackage entry = lock.projectEntry();
-    // The build lock has one combined list of requirements for building the sdist and the wheel.
-    // When building the sdist from a folder, allow extra entries in that list: they may be for the
-    // wheel.
+    // `entry.requires()` combines the requirements of two builds: folder to sdist, and sdist to
+    // wheel. The first build knows only its own requirements, so it checks that they are a subset.
+    // The second build checks for an exact match.
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.buildRequirements())
         || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
@@ -109,10 +109,9 @@ public final class LockedBuildTools {
         .toList();
   }
 
-  /// Returns the build requirements that are allowed in a project's build lock. The current build
-  /// may not need all of them, because the build lock covers both the sdist build and the wheel
-  /// build.
-  static List<String> allowedProjectRequirements(SourcePackage source, InstallerConfig installer) {
+  /// Returns every build requirement that a local project's build lock may contain. This covers
+  /// building both the project's sdist and its wheel, so a single build may need fewer.
+  static List<String> allowedProjectRequirements(SourcePackage source, PackageManagerBuildConfig installer) {
     return Stream.of(
             source.buildSystem().requires().stream(),
             PackagePins.impliedBuildTools(source.pins().switches(), source.name()).stream(),

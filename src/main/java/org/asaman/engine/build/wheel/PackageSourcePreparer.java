@@ -8,7 +8,7 @@ import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressListener;
@@ -19,7 +19,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.formats.config.InstallerBuildSettings;
-import org.asaman.formats.config.SettingsOrderRestorer;
+import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
@@ -28,19 +28,19 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
 /// Prepares a package for building: fetches its source, applies the user's settings, and selects
-/// the compilers and libraries that it needs.
+/// its compilers and libraries.
 ///
-/// @param sdistIndexCheck checks that the package index lists the sdists of the application's
-///   dependencies
-/// @param toolIndexCheck checks that the package index lists the sdists of build tools
-/// @param cachePolicy whether to reuse the cached versions of conda packages and git dependencies
+/// @param sdistIndexCheck verifies that a dependency's locked sdist is really on the package index
+/// @param toolIndexCheck does the same for a build tool's sdist
+/// @param cachePolicy whether to reuse the version numbers resolved earlier for conda packages and
+///   git dependencies
 public record PackageSourcePreparer(
     SourceFetcher sourceFetcher,
     GitDependencyArchiver gitArchiver,
     TargetSystem system,
     LockedDistributionVerifier sdistIndexCheck,
     LockedDistributionVerifier toolIndexCheck,
-    ExcludeNewerCheck excludeNewerCheck,
+    BuildToolAgeCheck excludeNewerCheck,
     CachePolicy cachePolicy,
     ProgressListener listener) {
   public SourcePackage prepare(PackageBuildPlan plan) throws InterruptedException {
@@ -50,18 +50,18 @@ public record PackageSourcePreparer(
   /// Fetches a package's source and checks its `requires-python`. This is faster than [#prepare],
   /// which also resolves compilers and libraries from conda-forge.
   public SourcePackage fetchCompatible(PackageBuildPlan plan) throws InterruptedException {
-    // `asaman verify` may rebuild with a different Python than the original build used, so it skips
-    // the requires-python check. If the build lock pins Python, both builds use the same one, and
-    // the check still runs.
+    // Skip the requires-python check for `asaman verify`, which may rebuild a wheel with another
+    // Python version. Keep the check if the build lock pins the Python version.
     boolean skipPythonCheck =
-        plan.pins() instanceof BuildPinSource.Recorded
+        plan.pins() instanceof PinnedVersionsOrigin.Recorded
             || plan.lockedPins()
                 .filter(pins -> pins.pinFile().strict() && !pins.pinsPython())
                 .isPresent();
     return skipPythonCheck ? fetch(plan) : requireCompatiblePython(fetch(plan));
   }
 
-  /// Fetches a package's source and applies its settings, without pinning compilers or libraries.
+  /// Fetches a package's source, and attaches the user's uv or pip build settings to the result.
+  /// Compilers and libraries are not selected yet.
   public SourcePackage fetch(PackageBuildPlan plan) throws InterruptedException {
 
     SourcePackage source =
@@ -94,15 +94,15 @@ public record PackageSourcePreparer(
 
   public SourcePackage withPins(PackageBuildPlan plan, SourcePackage source) {
     return switch (plan.pins()) {
-      case BuildPinSource.None _ -> withNewPins(source);
-      case BuildPinSource.Project project ->
+      case PinnedVersionsOrigin.None _ -> withNewPins(source);
+      case PinnedVersionsOrigin.Project project ->
           applyPins(project.plan().pinFile(), source, project.packagePins());
-      case BuildPinSource.Recorded record ->
+      case PinnedVersionsOrigin.Recorded record ->
           applyAndCheckPins(
               record.file(),
               requireListedOnIndex(record.file(), plan.sdistRequest(), source),
               record.packagePins());
-      case BuildPinSource.Locked pins -> {
+      case PinnedVersionsOrigin.Locked pins -> {
         PinnedBuildInputsFile pinFile = pins.pinFile();
         pins.requireLockedPython(system.python());
         excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
@@ -115,10 +115,10 @@ public record PackageSourcePreparer(
     };
   }
 
-  /// Selects the compilers and libraries for building a project folder. Uses the versions in the
-  /// project's build lock, if there is one.
-  public SourcePackage withPins(LocalProjectBuildPlan plan, SourcePackage folder) {
-    SourcePackage source = folder.with(plan.installerSettings());
+  /// Returns a copy of a local project's source package with its compiler and library versions
+  /// pinned. The versions come from the project's build lock, if there is one.
+  public SourcePackage withPins(LocalProjectBuildPlan plan, SourcePackage projectSource) {
+    SourcePackage source = projectSource.with(plan.installerSettings());
     return plan.lock()
         .map(lock ->
             applyLockEntry(
@@ -135,7 +135,7 @@ public record PackageSourcePreparer(
         .requireTrusted(entry, currentSettings);
     SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
     return pinnedSource.with(
-        new SettingsOrderRestorer(entry.settings()).applyTo(pinnedSource.config()));
+        new SettingsListSorter(entry.settings()).applyTo(pinnedSource.config()));
   }
 
   private SourcePackage applyAndCheckPins(
@@ -164,8 +164,11 @@ public record PackageSourcePreparer(
         : pinnedSource;
   }
 
-  /// Throws if asaman's lock file pins an sdist that the package index does not list. The check is
-  /// skipped if the user's requirements pin the same sdist, for example by hash.
+  /// Checks that the sdist named in asaman's lock file is really listed on the package index, and
+  /// throws otherwise.
+  ///
+  /// No check is needed if the user's requirements already identify the sdist, for example with
+  /// `--hash`.
   private SourcePackage requireListedOnIndex(
       PinnedBuildInputsFile pinFile, SdistFetchRequest request, SourcePackage source) {
     switch (request) {

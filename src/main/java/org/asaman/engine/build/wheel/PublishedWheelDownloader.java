@@ -35,8 +35,8 @@ public record PublishedWheelDownloader(
     PythonInterpreter interpreter,
     ProgressListener listener) {
 
-  /// Downloads wheels into the cache, and returns the name, URL and hash of each for the lock file.
-  /// Throws if any download fails.
+  /// Downloads wheels into the cache, and throws if any download fails. Returns each wheel's name,
+  /// URL and hash, which the caller can save in the build lock.
   public List<DistributionFile> fetchAll(List<WheelDownloadPlan> plans)
       throws InterruptedException {
     List<ValueOrProblem<DistributionFile>> results = fetchEach(plans);

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.frontend.MarchNativeDetector;
@@ -20,7 +20,7 @@ import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -29,11 +29,11 @@ import org.asaman.formats.wheel.WheelName;
 /// Builds one wheel: fetches the source, selects the build tools and calls the build backend. It
 /// then validates the wheel, rewrites it in reproducible form and runs auditwheel if needed.
 public record WheelBuilder(
-    ProcessWideBuildContext context,
+    SharedBuildResources context,
     PackageSourcePreparer sourcePreparer,
     BuildToolSelector toolSelector,
     BuildFrontend frontend,
-    BuildLogs logs,
+    BuildLogReporter logs,
     CachingWheelCanonicalizer canonicalizer,
     WheelRepairer repairer,
     BuildRecordFactory recordFactory,
@@ -42,7 +42,7 @@ public record WheelBuilder(
     ProgressListener listener) {
   /// Fetches and builds a package that another package needs as a build requirement.
   public BuiltWheel build(PackageBuildPlan plan) throws InterruptedException {
-    // 1. Fetch the source, check its hash, and apply the user's settings and the lock file.
+    // 1. Fetch the source, check its hash, and look up its build settings and pinned inputs.
     SourcePackage source = sourcePreparer.prepare(plan);
 
     // 2. Select the build tools: the pinned versions, or else the newest as of a cutoff date.
@@ -89,7 +89,7 @@ public record WheelBuilder(
     CachingWheelCanonicalizer.CanonicalForm canonicalForm =
         canonicalizer.canonicalize(source, rawWheel);
     if (OperatingSystem.isWindows() && !canonicalForm.pure()) {
-      throw BuildLogs.nativeCodeError(source);
+      throw BuildLogReporter.nativeCodeError(source);
     }
     requireTargetPlatform(source, canonicalForm.wheel(), canonicalForm);
     BuildAction action = frontend.cacheResult(attempt, canonicalForm.pure());
@@ -117,9 +117,10 @@ public record WheelBuilder(
   /// The result of post-processing a wheel.
   ///
   /// @param wheel the final wheel for the user
-  /// @param toolWheel the wheel to install if another build requires this package
-  /// @param canonicalForm describes the wheel before auditwheel ran. In a hermetic build with
-  ///   `build-rules = 2` or higher, it describes auditwheel's output instead
+  /// @param toolWheel the wheel to install when another build needs this package as a build tool
+  /// @param canonicalForm the result of validating the wheel and repacking it reproducibly. This is
+  ///   taken from auditwheel's output if `HermeticBuildRules.bundlesExtraFiles()` is true, and
+  ///   otherwise from the build backend's output
   public record ProcessedWheel(
       BuildBackendResponse.Built wheel,
       BuildBackendResponse.Built toolWheel,
@@ -191,7 +192,7 @@ public record WheelBuilder(
   }
 
   public BuildRecord createRecord(BuiltWheel wheel) {
-    // 6. Record the build's inputs. This step is skipped for wheels that serve only as build tools.
+    // Last step of a build: record its inputs. Callers skip this step when building a build tool.
     return recordFactory.create(wheel);
   }
 
@@ -201,8 +202,8 @@ public record WheelBuilder(
       SourcePackage source,
       BuildFrontend.Attempt attempt,
       CachingWheelCanonicalizer.CanonicalForm canonicalForm) {
-    // asaman configures its pinned GCC and Rust to treat -march=native as one fixed CPU, so they
-    // need no warning. Clang is not configured that way.
+    // Skip the warning about -march=native if the flag is harmless. asaman's pinned GCC and Rust
+    // compile for the same CPU on every machine, but Clang does not.
     boolean hasFixedTargetCpu =
         system.rules().configuresCompilers()
             && source.pins().packages().stream()

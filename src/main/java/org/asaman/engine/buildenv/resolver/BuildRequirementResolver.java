@@ -37,10 +37,10 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 
 /// Resolves build requirements to exact versions with hashes, ignoring files uploaded after a
-/// cutoff date. [GreedyRequirementResolver] handles simple cases, and `uv pip compile` the rest.
+/// cutoff date. Simple cases are resolved in Java. Harder cases are passed to `uv pip compile`.
 ///
-/// Results are cached on disk, so repeating a resolution needs neither uv nor the network. Failures
-/// are cached in memory and never retried, so create a new instance for each run.
+/// Successful results are cached on disk. An instance also remembers its failures and never retries
+/// them, so create a new instance for each run.
 public final class BuildRequirementResolver {
 
   /// The outcome of one resolution attempt.
@@ -116,15 +116,16 @@ public final class BuildRequirementResolver {
     this.clock = clock;
   }
 
-  /// Resolves build requirements to exact versions, skipping those whose markers do not match the
-  /// interpreter. If there is no solution at one `--exclude-newer` date, tries the next date.
+  /// Resolves build requirements to exact versions. Skips requirements whose markers do not match
+  /// the interpreter.
   ///
   /// @param packageLabel the package being built, such as `foo 1.0`, for error messages
-  /// @param candidates the dates to try; evaluated only if there is something to resolve
+  /// @param candidates the `--exclude-newer` dates to try in order, until resolution succeeds. They
+  ///   are computed lazily
   public ResolvedBuildRequirements resolve(
       String packageLabel,
       List<Requirement> requirements,
-      ExcludeNewerDateCandidates candidates,
+      ExcludeNewerDateProvider candidates,
       BuildToolConstraints constraints) {
     List<Requirement> applicable =
         requirements.stream()
@@ -254,8 +255,9 @@ public final class BuildRequirementResolver {
     return String.join("\n", lines);
   }
 
-  /// Returns the cache key lines for a `--find-links` location, without using the network. For a
-  /// local location they include each file's name, size and modification time.
+  /// Describes a `--find-links` location for use in a cache key. A remote location is described
+  /// only by its URL. For a local folder, the name, size and modification time of each file are
+  /// added.
   private static List<String> fingerprintFindLinks(URI location) {
     List<String> lines = new ArrayList<>(List.of("find-links " + new IndexUrl(location)));
     if ("file".equalsIgnoreCase(location.getScheme())) {

@@ -42,8 +42,8 @@ public record BuildToolConstraints(
     return constraints.stream().filter(constraint -> constraint.requirement().name().equals(name));
   }
 
-  /// Applies the `--hash` options of the build constraints: returns `pin` with only the allowed
-  /// hashes, and throws if none is left. Tools that were built from source are exempt.
+  /// Returns a copy of `pin` with only the hashes that the user's build constraints allow. Throws
+  /// if no hash is left. If the tool was built from source, returns `pin` unchanged.
   PinnedBuildRequirement restrictHashes(String packageLabel, PinnedBuildRequirement pin) {
     if (builtWheels.stream().anyMatch(wheel -> wheel.name().equals(pin.name()))) {
       return pin;
@@ -76,11 +76,12 @@ public record BuildToolConstraints(
     return cutoffs;
   }
 
-  /// Returns later `--exclude-newer` dates to try when resolution fails at `firstCutoff`.
+  /// Returns later `--exclude-newer` dates to try if the build tools cannot be resolved with
+  /// `firstCutoff`.
   ///
-  /// The user's uv or pip settings may require a newer tool, such as `setuptools>=70` for an sdist
-  /// from 2020. The list has the release date of each such tool, plus two days to allow for late
-  /// uploads. It ends with today's date.
+  /// For example, the user's uv or pip settings may require `setuptools>=70`, while `firstCutoff`
+  /// is in 2020. The list then has a date two days after the release of setuptools 70, since a
+  /// release's files may be uploaded late. The last date to try is today.
   List<ExcludeNewerCutoff> retryCutoffsForInstallerConfig(
       ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     List<Requirement> requirements =
@@ -93,10 +94,10 @@ public record BuildToolConstraints(
         : laterCutoffsFor(requirements, firstCutoff, index, now);
   }
 
-  /// Returns later `--exclude-newer` dates to try if resolution fails. The user may have configured
-  /// a build tool that was released after the first date.
+  /// Returns later `--exclude-newer` dates to try if resolving with `firstCutoff` fails. A build
+  /// requirement that the user added in asaman's settings may have been released after that cutoff.
   ///
-  /// These dates are a last resort, so that they never change a build that already works.
+  /// Try these dates last, so that builds that already resolve keep their tool versions.
   List<ExcludeNewerCutoff> retryCutoffsForAsamanConfig(
       ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     return asamanConfigRequirements.isEmpty()

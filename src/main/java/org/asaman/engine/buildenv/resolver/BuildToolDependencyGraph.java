@@ -30,7 +30,8 @@ public final class BuildToolDependencyGraph {
   private final List<Requirement> unsatisfied = new ArrayList<>();
   private final List<MarkerEvaluation> evaluations = new ArrayList<>();
 
-  /// A requirement, with the extras that its marker was evaluated for.
+  /// A requirement and the extras that were enabled when it was encountered. Both are saved so that
+  /// its environment marker can be evaluated again for another Python version.
   private record MarkerEvaluation(Requirement requirement, Set<String> extras) {
     /// Evaluates the requirement's environment marker with the given values. Returns false if the
     /// marker contains an invalid comparison.
@@ -83,10 +84,10 @@ public final class BuildToolDependencyGraph {
     }
   }
 
-  /// Marks the pinned tools that satisfy `requirements` as needed, along with their dependencies.
-  /// Skips any of the given requirements that no tool satisfies.
+  /// Marks the pinned tool for each requirement as needed, along with the tool's dependencies. A
+  /// requirement without a matching pinned tool is ignored.
   ///
-  /// @return true if the set of needed tools grew
+  /// @return true if any tool was newly marked
   public boolean addOptional(List<Requirement> requirements) {
     int previousSize = reachable.size();
     addRequired(
@@ -116,8 +117,9 @@ public final class BuildToolDependencyGraph {
         .toList();
   }
 
-  /// Returns the visited requirements whose marker gives a different result in another environment.
-  /// An example is `tomli; python_version < "3.11"` on Python 3.10 versus 3.12.
+  /// Returns the requirements in this graph that would be switched on or off if the marker values
+  /// changed to `otherMarkers`. For example, changing from Python 3.10 to 3.12 switches off `tomli;
+  /// python_version < "3.11"`.
   public Stream<Requirement> requirementsDifferingIn(Map<String, String> otherMarkers) {
     return evaluations.stream()
         .filter(evaluation -> evaluation.appliesTo(markers) != evaluation.appliesTo(otherMarkers))

@@ -122,8 +122,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                 "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE"));
   }
 
-  /// Lists the tool's files on the index that may have one of the pinned hashes. Throws if there
-  /// are none.
+  /// Lists a build tool's files on the index, skipping those whose listed hash contradicts the
+  /// pinned hashes. Throws if no file remains.
   private List<DistributionFile> listMatchingFiles(
       String packageLabel, PinnedBuildRequirement pin) {
     Optional<IndexProjectPage> project = index.findProject(pin.name());
@@ -144,10 +144,10 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     return files;
   }
 
-  /// Downloads a file and verifies its hashes.
+  /// Downloads a build tool's file and verifies its hash.
   ///
-  /// @param fromLock true if the file's URL and hashes come from the build lock, and false if they
-  ///   come from the index. A file from the index must also match one of the hashes in `pin`
+  /// @param fromLock true if the build lock lists the file. False if the file was found on the
+  ///   index, in which case it must also match `pin.hashes()`
   private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
     return fromLock
         ? index.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))

@@ -19,8 +19,10 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
 
-/// The dependency metadata of a build tool's wheel, for [GreedyRequirementResolver]. Methods throw
-/// [FallBackToUvException] for anything that uv might interpret differently.
+/// The dependencies and extras that a build tool's wheel declares.
+///
+/// If uv might read the metadata differently, the methods throw [FallBackToUvException]. asaman
+/// then resolves with uv instead of its own resolver.
 record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<String> extras) {
   private static final int MAX_METADATA_BYTES = 1 << 20;
   private static final Pattern REQUIRES_DIST_PATTERN =

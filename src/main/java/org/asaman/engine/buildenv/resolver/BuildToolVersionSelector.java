@@ -87,8 +87,8 @@ final class BuildToolVersionSelector {
         .isBefore(cutoff.truncatedTo(ChronoUnit.MILLIS));
   }
 
-  /// Returns false if uv would certainly skip this file: it is not a wheel, is yanked, or needs a
-  /// newer Python. Upper bounds in `Requires-Python` are not checked, because uv may ignore them.
+  /// Returns true if the file is a wheel, is not yanked, and does not need a newer Python. Upper
+  /// bounds in `Requires-Python` are not checked, because uv may ignore them.
   private boolean isPossiblyUsableWheel(DistributionFile file) {
     return file.isWheel()
         && file.yanked().isEmpty()

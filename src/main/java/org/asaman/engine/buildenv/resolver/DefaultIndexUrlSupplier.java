@@ -10,14 +10,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Supplies the URL of the index that installers use when none is configured, by querying uv.
-public record DefaultIndexUrlSupplier(Path uv, HostFileCache hostFileCache)
+/// Asks uv for the URL of its default package index, normally PyPI.
+public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache hostFileCache)
     implements Supplier<IndexUrl> {
   private static final Pattern DEFAULT_INDEX_PATTERN =
       Pattern.compile("--default-index\\s.*?(https://[\\w.-]+/simple)\\b", Pattern.DOTALL);
@@ -27,11 +27,11 @@ public record DefaultIndexUrlSupplier(Path uv, HostFileCache hostFileCache)
     return IndexUrl.of(
         hostFileCache.getOrRun(
             "default index of " + uv,
-            () -> new HostFileCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
+            () -> new FileDependentResultCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
   }
 
-  /// Extracts the default index URL from `uv pip compile --help`. That command needs no
-  /// interpreter, cache or network.
+  /// Reads uv's default index URL from the output of `uv pip compile --help`. This works even
+  /// without Python, a cache or network access.
   private String readUrlFromUvHelp() {
     List<String> command = List.of(uv.toString(), "pip", "compile", "--help");
     try {

@@ -25,16 +25,17 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     ASKED,
     /// The cutoff is the upload time of the package's sdist, according to the index.
     UPLOAD_TIME,
-    /// The sdist is older than the Python version in use, such as 3.12. The cutoff was therefore
-    /// moved forward to that version's release date.
+    /// The cutoff is the release date of the Python version in use. This applies to sdists that are
+    /// older than that Python, because build tools from their time may not run on it.
     INTERPRETER_RELEASE,
-    /// The cutoff is the upload time of the newest sdist in the requirements file. This is the
-    /// fallback if the build requirements cannot be resolved with an earlier cutoff.
+    /// The package's build requirements could not be resolved with the original cutoff. The cutoff
+    /// was therefore moved to a later date: the upload time of the newest sdist in the whole
+    /// requirements file.
     NEWEST_IN_FILE,
     /// The cutoff is the time of the commit that is being built.
     COMMIT,
-    /// The user's pip or uv settings changed the cutoff. For example, `exclude-newer = "7 days"`
-    /// can make it earlier. A build constraint that requires a newer tool can make it later.
+    /// The cutoff was adjusted to satisfy the user's pip or uv settings, such as `exclude-newer =
+    /// "7 days"` or a build constraint.
     INSTALLER,
     /// The cutoff is the start of today (UTC), because no index has an upload time for the sdist.
     TODAY;
@@ -47,7 +48,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
           .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of the reasons"));
     }
 
-    /// Returns the name as lock files spell it, such as `upload_time`.
+    /// Returns this constant as written in the build lock, such as `upload_time`.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);

@@ -36,8 +36,11 @@ final class UvInterpreterOptions {
         pythonPlatform(interpreter));
   }
 
-  /// Returns true if uv's command-line options can describe this interpreter's platform exactly.
-  /// For example, `--python-platform` has no value for glibc 2.30; the closest is `manylinux_2_28`.
+  /// Returns true if uv can be told this interpreter's exact platform.
+  ///
+  /// uv can inspect an interpreter on the host directly. Any other interpreter must be described
+  /// with `--python-platform`, which supports only some glibc versions: for example 2.28, but not
+  /// 2.30.
   static boolean describesExactly(PythonInterpreter interpreter) {
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
     return interpreter.context().isHost()

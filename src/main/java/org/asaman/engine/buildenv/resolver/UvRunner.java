@@ -14,17 +14,17 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ProcessExecutionContext;
-import org.asaman.engine.host.process.ProcessExecutionContext.Mount;
+import org.asaman.engine.host.process.ProgramRunner;
+import org.asaman.engine.host.process.ProgramRunner.Mount;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexProxyServer;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
+import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -45,7 +45,8 @@ public record UvRunner(
       Pattern.compile("401 Unauthorized|403 Forbidden|Missing credentials");
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-  /// Creates a runner for `binary`, whose version is detected with a cached call to `uv --version`.
+  /// Creates a runner for the given uv executable. Runs `uv --version`, unless the version is
+  /// already cached.
   public static UvRunner of(
       Path binary,
       CacheStore store,
@@ -59,13 +60,13 @@ public record UvRunner(
             "",
             Duration.ofSeconds(30));
     String version =
-        HostFileCache.backedBy(store)
+        FileDependentResultCache.backedBy(store)
             .getOrRun(
                 "version of " + binary,
                 () -> {
                   try {
                     String output = process.run().stdout().strip();
-                    return new HostFileCache.ProgramOutput(output, Optional.of(List.of(binary)));
+                    return new FileDependentResultCache.ProgramOutput(output, Optional.of(List.of(binary)));
                   } catch (IOException | TimeoutException e) {
                     throw launchError(binary, e);
                   }
@@ -75,18 +76,19 @@ public record UvRunner(
 
   /// Runs `uv pip compile` on the given requirements.
   ///
-  /// URLs may contain credentials, so they are passed through environment variables and stdin.
-  /// Other users could read them on the command line.
+  /// URLs may contain credentials, so they are never put on the command line, where other users
+  /// could read them.
   ///
-  /// With per-package indexes, stored uv credentials or an authentication error, uv downloads
-  /// through asaman's local proxy. On its own, uv cannot assign an index to a transitive
-  /// dependency, and handles HTTP 401 and 403 differently from asaman.
+  /// uv downloads through a local proxy that asaman runs in two cases:
+  /// - Some packages have their own index. uv cannot enforce that for transitive dependencies.
+  /// - The user has run `uv auth login`, or authentication has failed. The proxy then handles HTTP
+  ///   401 and 403 in the same way as the rest of asaman.
   ChildProcess.ProcessResult compile(
       PackageIndexClient index,
-      PythonSharedLibraryPath libraryPath,
+      PythonLdLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
-    if (!indexes.get().needsRouting() && !indexes.get().hasUvCredentials(environment)) {
+    if (!indexes.get().usesAdvancedIndexFeatures() && !indexes.get().hasUvCredentials(environment)) {
       ChildProcess.ProcessResult result =
           runPipCompile(Optional.empty(), libraryPath, options, requirements);
       if (result.exitCode() == 0
@@ -107,7 +109,7 @@ public record UvRunner(
 
   private ChildProcess.ProcessResult runPipCompile(
       Optional<IndexUrl> proxyUrl,
-      PythonSharedLibraryPath libraryPath,
+      PythonLdLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
     IndexConfiguration configuration = indexes.get().withCredentialsInUrls(environment);
@@ -135,7 +137,7 @@ public record UvRunner(
             formatRequirementsFile(configuration, requirements),
             TIMEOUT);
     try {
-      return run(process, ProcessExecutionContext.HOST, List.of());
+      return run(process, ProgramRunner.HOST, List.of());
     } finally {
       store.deleteTempFolder(home);
     }
@@ -157,19 +159,19 @@ public record UvRunner(
             file.toAbsolutePath().resolveSibling(""),
             "",
             Duration.ofSeconds(30));
-    return !run(process, ProcessExecutionContext.HOST, List.of())
+    return !run(process, ProgramRunner.HOST, List.of())
         .stderr()
         .contains("Failed to parse");
   }
 
-  /// Installs local wheels into a virtual environment, offline. uv writes no metadata of its own,
-  /// such as `INSTALLER`.
+  /// Installs local wheels into a virtual environment, offline. Tells uv not to write installer
+  /// metadata such as `.dist-info/INSTALLER`.
   ///
-  /// @param context where the interpreter runs: on the host or in a container's root file system.
-  ///   uv runs there too, because it starts the interpreter.
+  /// @param context the host or container in which to run uv. It must contain the virtual
+  ///   environment's Python, because uv starts that Python
   public ChildProcess.ProcessResult install(
-      ProcessExecutionContext context,
-      PythonSharedLibraryPath libraryPath,
+      ProgramRunner context,
+      PythonLdLibraryPath libraryPath,
       Path venv,
       Path wheelFolder,
       List<String> wheelNames) {
@@ -206,7 +208,7 @@ public record UvRunner(
   }
 
   private ChildProcess.ProcessResult run(
-      ChildProcess process, ProcessExecutionContext context, List<Mount> mounts) {
+      ChildProcess process, ProgramRunner context, List<Mount> mounts) {
     try {
       return context.run(process.withResourceLimits(), mounts);
     } catch (IOException e) {
@@ -251,8 +253,8 @@ public record UvRunner(
     return new UvEnvironmentVariables(indexes.get(), environment).networkVariables();
   }
 
-  /// Returns the user's index, find-links, proxy and certificate settings as environment variables
-  /// for uv. uv needs these when the settings come from another tool, such as pip.
+  /// Returns environment variables that pass the user's index, find-links, proxy and certificate
+  /// settings to uv. The settings may come from files that uv does not read, such as `pip.conf`.
   public SortedMap<String, String> indexVariables() {
     UvEnvironmentVariables uvVariables =
         new UvEnvironmentVariables(indexes.get().withCredentialsInUrls(environment), environment);

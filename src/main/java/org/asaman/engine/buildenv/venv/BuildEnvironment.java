@@ -15,7 +15,7 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.PortablePath;
 
 /// An immutable list of the files in a build's virtual environment. It holds paths and hashes; the
@@ -43,7 +43,7 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
   /// bytecode is compiled in a later step.
   static BuildEnvironment snapshot(Path folder, CacheStore store) throws IOException {
     List<Entry> entries = new ArrayList<>();
-    for (Path file : FolderListing.walk(folder)) {
+    for (Path file : DirectoryLister.walk(folder)) {
       String path = PortablePath.relativize(folder, file);
       if (IGNORED_FILES.contains(path) || ("/" + path + "/").contains("/__pycache__/")) {
         continue;
@@ -66,14 +66,14 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
     return new BuildEnvironment(store.put(serialize(sorted)), sorted);
   }
 
-  /// Creates a file list for part of a virtual environment, such as one package. Writes nothing to
-  /// the cache.
+  /// Creates an in-memory [BuildEnvironment] from some of a virtual environment's files, such as
+  /// the files of one package.
   static BuildEnvironment ofSubset(List<Entry> entries) {
     return new BuildEnvironment(Digest.of(serialize(entries)), entries);
   }
 
-  /// Reads the file list of a virtual environment from the cache. Does not check that the listed
-  /// files are cached.
+  /// Loads the list of a virtual environment's files from the cache. The files themselves may be
+  /// missing from the cache.
   static BuildEnvironment read(Digest digest, CacheStore store) {
     String listing = store.readText(digest);
     List<String> fields = List.of(listing.split("\0", -1));

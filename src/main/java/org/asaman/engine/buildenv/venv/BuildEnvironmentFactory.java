@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -43,9 +43,9 @@ public final class BuildEnvironmentFactory {
   public record PreparedEnvironment(
       Digest directoryDigest, BuildEnvironment environment, List<BuildToolWheel> wheels) {}
 
-  /// Computes the file list and digest of a virtual environment with these wheels installed. That
-  /// is enough to look up a build in the cache. To run the build, pass the result to
-  /// [#asActionInput].
+  /// Computes the file list and digest that a virtual environment would have with these wheels
+  /// installed. The caller can then look for a cached build without creating the environment on
+  /// disk.
   public PreparedEnvironment prepare(String packageLabel, List<BuildToolWheel> wheels) {
     BuildEnvironment environment = create(packageLabel, wheels);
     Digest key = Digest.ofUtf8("directory of environment 1\n" + environment.digest());
@@ -60,8 +60,8 @@ public final class BuildEnvironmentFactory {
     return new PreparedEnvironment(directoryDigest, environment, wheels);
   }
 
-  /// Writes the virtual environment to disk early, so that it is ready when the build starts. Does
-  /// nothing if an environment with these wheels was created before.
+  /// Creates a virtual environment with these wheels on disk, ahead of the build that needs it.
+  /// Does nothing if the environment is already cached.
   public void materializeIfNew(String packageLabel, List<BuildToolWheel> wheels) {
     if (store.findDigest(cacheKey(wheels)).isEmpty()) {
       var _ = materialize(packageLabel, prepare(packageLabel, wheels).environment(), wheels);
@@ -70,8 +70,8 @@ public final class BuildEnvironmentFactory {
 
   /// Returns the virtual environment as an input directory for a build. Its files are written to
   /// disk only when needed.
-  public LazyInputDirectory asActionInput(String packageLabel, PreparedEnvironment prepared) {
-    return new LazyInputDirectory() {
+  public LazilyCachedInputDirectory asActionInput(String packageLabel, PreparedEnvironment prepared) {
+    return new LazilyCachedInputDirectory() {
       @Override
       public Digest directory() {
         return prepared.directoryDigest();
@@ -94,7 +94,7 @@ public final class BuildEnvironmentFactory {
     };
   }
 
-  LazyInputDirectory.OnDisk materialize(
+  LazilyCachedInputDirectory.OnDisk materialize(
       String packageLabel, BuildEnvironment environment, List<BuildToolWheel> wheels) {
     try (VenvFileReader reader = openReader(packageLabel, wheels)) {
       return venvWriter.materialize(environment, reader);

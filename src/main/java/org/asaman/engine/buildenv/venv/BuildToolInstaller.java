@@ -21,15 +21,15 @@ import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 
-/// Determines which files a set of wheels installs into a virtual environment. For most wheels,
-/// [WheelInstallSimulator] predicts the files from the archive. Unusual wheels are installed with
-/// uv.
+/// Installs build tools into a virtual environment, and lists the installed files. For most wheels,
+/// the installation is only simulated, by [WheelInstallSimulator]. Wheels that the simulator does
+/// not support are really installed, with uv.
 final class BuildToolInstaller {
   /// Limits for a build tool's wheel: large enough for torch, which some builds need, while still
   /// rejecting zip bombs.
@@ -65,11 +65,11 @@ final class BuildToolInstaller {
         : BuildEnvironment.of(entries, store);
   }
 
-  /// Returns true if a path is both a folder and a file or symlink, or if two paths differ only in
-  /// case.
+  /// Returns true if the paths of the files to install conflict. For example, `a` conflicts with
+  /// `a/b` and with `A`.
   ///
-  /// The caller must then let uv install the wheels. Simply merging their file lists could cause a
-  /// file to be written through a symlink.
+  /// asaman leaves such installs to uv. If `a` were a symlink, asaman's own installer could write
+  /// `a/b` through it.
   private static boolean hasPathConflict(List<BuildEnvironment.Entry> entries) {
     Map<String, String> pathsByLowerCase = new HashMap<>();
     Set<String> folders = new HashSet<>();
@@ -86,9 +86,9 @@ final class BuildToolInstaller {
     return folders.stream().anyMatch(pathsByLowerCase::containsKey);
   }
 
-  /// Restores generated files, such as console scripts and `RECORD`, that were evicted from the
-  /// cache. They may have come from asaman's own installer or from uv, so this installs the wheels
-  /// with both.
+  /// Reinstalls the wheels to restore generated files, such as console scripts, that were evicted
+  /// from the cache. Runs both asaman's installer and uv, because either may have generated the
+  /// missing files.
   void restoreGeneratedFiles(String packageLabel, List<BuildToolWheel> wheels) {
     BuildEnvironment _ =
         new BuildToolInstaller(uv, interpreter).computeEnvironment(packageLabel, wheels);
@@ -177,7 +177,7 @@ final class BuildToolInstaller {
         ZipArchive.open(file, WHEEL_LIMITS).close();
         wheelNames.add(wheel.fileName());
       }
-      ProcessExecutionContext context = interpreter.context();
+      ProgramRunner context = interpreter.context();
       ChildProcess.ProcessResult result =
           uv.install(context, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {

@@ -59,9 +59,9 @@ final class PythonBytecodeCache {
   /// Remembers the locations of the `.pyc` files in `folder`, so that later virtual environments
   /// can hard-link them instead of compiling.
   void registerForReuse(BuildEnvironment environment, Path folder) {
-    // A wheel could ship forged bytecode in a folder named `__PYCACHE__`. On a case-insensitive
-    // file system, that is the `__pycache__` folder that asaman compiles into. Reuse no bytecode
-    // from such an environment.
+    // Do not reuse bytecode if a wheel installed its own `__pycache__` folder, because the files in
+    // it could be forged. Ignore case, because `__PYCACHE__` is the same folder on some file
+    // systems.
     if (environment.entries().stream()
         .anyMatch(entry -> entry.path().toLowerCase(Locale.ROOT).contains("/__pycache__"))) {
       return;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.host.process.WorkerProcessPool;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.resource.ClasspathResources;
@@ -35,7 +35,7 @@ final class PythonBytecodeCompiler {
   ///
   /// @return false if the Python process failed, in which case output files may be incomplete
   boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {
-    ProcessExecutionContext context = interpreter.context();
+    ProgramRunner context = interpreter.context();
     String batch =
         context.toGuestPath(folder)
             + "\0"
@@ -51,8 +51,8 @@ final class PythonBytecodeCompiler {
               .run(
                   compilerProcess(batch),
                   List.of(
-                      ProcessExecutionContext.Mount.readOnly(folder),
-                      ProcessExecutionContext.Mount.writable(outputFolder)))
+                      ProgramRunner.Mount.readOnly(folder),
+                      ProgramRunner.Mount.writable(outputFolder)))
               .exitCode()
           == 0;
     } catch (TimeoutException _) {

@@ -32,7 +32,10 @@ final class VenvFileReader implements AutoCloseable {
   private final Runnable restoreGeneratedFiles;
   private final Map<String, OpenWheel> openWheels = new HashMap<>();
 
-  /// @param restoreGeneratedFiles regenerates files that have been evicted from the cache
+  /// Creates a reader for the virtual environment that contains these wheels.
+  ///
+  /// @param restoreGeneratedFiles is called if a generated file, such as a console script, is
+  ///   missing from the cache. It must recreate the file
   VenvFileReader(
       CacheStore store,
       String sitePackages,
@@ -83,8 +86,11 @@ final class VenvFileReader implements AutoCloseable {
     }
   }
 
-  /// Passes each wheel's copy of `file` to `consumer`, until the consumer accepts one by returning
-  /// true. Returns false if no copy was accepted.
+  /// Searches the installed wheels for a file of the virtual environment, and passes its content to
+  /// `consumer`. Several wheels may contain the same path, so the search continues until the
+  /// consumer returns true.
+  ///
+  /// @return true if the consumer returned true
   private boolean readFromWheels(
       BuildEnvironment.Entry.File file, IOPredicate<InputStream> consumer) throws IOException {
     boolean isGenerated =

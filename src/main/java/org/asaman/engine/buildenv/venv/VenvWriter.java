@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.ExtractedDirectoryCache;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -34,15 +34,14 @@ final class VenvWriter {
   private final CacheStore store;
   private final PythonInterpreter interpreter;
   private final PythonBytecodeCache bytecodeCache;
-  private final ComputeOnceMap<Digest, LazyInputDirectory.OnDisk> environments =
+  private final ComputeOnceMap<Digest, LazilyCachedInputDirectory.OnDisk> environments =
       new ComputeOnceMap<>();
   private final ComputeOnceMap<String, Path> folders = new ComputeOnceMap<>();
 
-  /// Maps each file written in this run to the folder that holds it. A later virtual environment
-  /// that needs the same file hard-links it from that folder.
+  /// Remembers where each file was written, so that later virtual environments can hard-link to it.
   ///
-  /// The key includes the file's relative path, so two identical files within one environment are
-  /// never linked to each other.
+  /// A file is reused only at the same relative path. Two files within one environment are
+  /// therefore never linked to each other.
   private final Map<BuildEnvironment.Entry, Path> folderByEntry = new ConcurrentHashMap<>();
 
   VenvWriter(CacheStore store, PythonInterpreter interpreter) {
@@ -51,11 +50,11 @@ final class VenvWriter {
     this.bytecodeCache = new PythonBytecodeCache(store, interpreter);
   }
 
-  LazyInputDirectory.OnDisk materialize(BuildEnvironment environment, VenvFileReader reader) {
+  LazilyCachedInputDirectory.OnDisk materialize(BuildEnvironment environment, VenvFileReader reader) {
     return environments.get(environment.digest(), () -> splitIntoMounts(environment, reader));
   }
 
-  private LazyInputDirectory.OnDisk splitIntoMounts(
+  private LazilyCachedInputDirectory.OnDisk splitIntoMounts(
       BuildEnvironment environment, VenvFileReader reader) {
     SortedMap<String, Path> mounts = new TreeMap<>();
     List<BuildEnvironment.Entry> unmountedEntries = new ArrayList<>();
@@ -74,7 +73,7 @@ final class VenvWriter {
                     .resolve(path));
           }
         });
-    return new LazyInputDirectory.OnDisk(
+    return new LazilyCachedInputDirectory.OnDisk(
         findOrWriteFolder(BuildEnvironment.ofSubset(unmountedEntries), mounts.keySet(), reader),
         mounts);
   }
@@ -89,13 +88,15 @@ final class VenvWriter {
         : "";
   }
 
-  /// Finds or creates a cache folder that holds part of a virtual environment, including `.pyc`
-  /// files. Each container image gets its own folder, so that builds never run bytecode compiled in
-  /// another image.
+  /// Writes the given files of a virtual environment to a cache folder, or reuses an existing
+  /// folder.
+  ///
+  /// The folder also holds compiled `.pyc` files. The cache key includes the container image, so
+  /// that a build never runs bytecode compiled in another image.
   private Path findOrWriteFolder(
       BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
-    // "checked tools 1" is the version of the cache format. It prevents the reuse of folders that
-    // older asaman versions cached without a checksum.
+    // The string "checked tools 1" acts as a version number for the cache key. Older asaman
+    // versions cached folders without a checksum, and those folders must not be reused.
     String key =
         Digest.ofUtf8(
                 String.join(

@@ -25,17 +25,18 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// Predicts which files uv would install from a wheel, without extracting the wheel. Also generates
-/// the console scripts and `RECORD` as uv would, and stores them in the cache. Wheels with unusual
-/// features are left to uv.
+/// Predicts which files uv would install from a wheel, without extracting the wheel. Generated
+/// files (console scripts and `RECORD`) are written to the cache.
+///
+/// Only simple wheels are supported. For any other wheel, the caller must run uv.
 record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
   /// Matches an entry point of the form `name = module:function`. Names such as `pip3` or `python`
   /// do not match, because uv has special rules for them.
   private static final Pattern ENTRY_POINT_PATTERN =
       Pattern.compile("(?!pip|python|pypy|graalpy)(\\w[\\w-]*) *= *([\\w.]+):((\\w+)[\\w.]*)");
 
-  /// Returns the launcher script for a console entry point. The text must match uv's script byte
-  /// for byte, because any difference would invalidate cached builds.
+  /// Returns the script that uv would generate for a console entry point. It must match byte for
+  /// byte, because the installed files are part of a build's cache key.
   private static byte[] renderScript(Matcher entryPoint) {
     return """
     #!/bin/sh
@@ -55,8 +56,9 @@ record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
         .getBytes(UTF_8);
   }
 
-  /// Returns the files that the wheel installs, or empty if the wheel is invalid or unsupported and
-  /// must be passed to uv.
+  /// Returns the files that installing the wheel would create. Returns empty if the wheel is
+  /// invalid or uses an unsupported feature, such as symlinks. The caller must then install it with
+  /// uv.
   Optional<List<BuildEnvironment.Entry>> listEntries(BuildToolWheel tool) {
     Path file = store.verifiedPath(tool.digest());
     try (ValidatedWheel wheel =
@@ -95,8 +97,7 @@ record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
         inScriptsSection = line.matches("\\[\\s*(console|gui)_scripts\\s*].*");
       } else if (inScriptsSection && !line.isEmpty()) {
         Matcher entryPoint = ENTRY_POINT_PATTERN.matcher(line);
-        // Give up on Windows. Console scripts are `.exe` files there, which this class cannot
-        // generate.
+        // On Windows, console scripts are `.exe` files, which this class cannot generate.
         if (OperatingSystem.isWindows()
             || !entryPoint.matches()
             || scripts.containsKey("bin/" + entryPoint.group(1))) {

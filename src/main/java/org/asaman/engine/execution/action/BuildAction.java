@@ -16,19 +16,21 @@ public record BuildAction(
     Digest command,
     Digest inputRoot,
     String salt,
-    ExecutionProperties executionProperties,
+    SandboxExecutionSettings executionProperties,
     BuildTimeouts timeouts) {
   public BuildAction(
       Digest command,
       Digest inputRoot,
       String salt,
-      ExecutionProperties executionProperties,
+      SandboxExecutionSettings executionProperties,
       Duration timeout) {
     this(command, inputRoot, salt, executionProperties, BuildTimeouts.of(timeout));
   }
 
-  /// Returns the timeout for a remote build. asaman cannot watch a remote log for activity, so the
-  /// idle timeout limits the whole run.
+  /// Returns the maximum total duration of a remote build.
+  ///
+  /// A local build times out when its log has been silent for `timeouts.idle()`. asaman cannot
+  /// watch the log of a remote build, so it applies that limit to the whole build.
   public Duration remoteTimeout() {
     return timeouts.idle();
   }
@@ -37,16 +39,16 @@ public record BuildAction(
     return toBytes(executionProperties.overrides());
   }
 
-  /// Serializes this action to protobuf, with `properties` in place of its `executionProperties`.
-  public byte[] toBytes(SortedMap<String, String> properties) {
+  /// Serializes this object as a protobuf `Action` message with the given platform properties.
+  public byte[] toBytes(SortedMap<String, String> platformProperties) {
     Reapi.Action.Builder message =
         Reapi.Action.newBuilder()
             .setCommandDigest(DigestProtobufConverter.toProto(command))
             .setInputRootDigest(DigestProtobufConverter.toProto(inputRoot))
             .setSalt(ByteString.copyFromUtf8(salt));
-    if (!properties.isEmpty()) {
+    if (!platformProperties.isEmpty()) {
       Reapi.Platform.Builder platform = Reapi.Platform.newBuilder();
-      properties.forEach((name, value) ->
+      platformProperties.forEach((name, value) ->
           platform.addProperties(
               Reapi.Platform.Property.newBuilder().setName(name).setValue(value)));
       message.setPlatform(platform);

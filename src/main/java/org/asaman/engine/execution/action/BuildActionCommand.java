@@ -4,11 +4,11 @@ import build.bazel.remote.execution.v2.Reapi;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The command line and environment of a build action. This is the `Command` of Bazel's Remote
-/// Execution API.
+/// The command line and environment variables of one build step. Corresponds to the `Command`
+/// message in Bazel's Remote Execution API.
 ///
-/// @param workingDirectory relative to the root of the action's input files
-/// @param outputPaths relative to the working directory
+/// @param workingDirectory the folder to run in, relative to the root of the input files
+/// @param outputPaths the files or folders to collect afterwards, relative to the working directory
 public record BuildActionCommand(
     List<String> arguments,
     SortedMap<String, String> environment,

@@ -1,41 +1,44 @@
 package org.asaman.engine.execution.action;
 
-/// Runs build actions, either on this machine or on a remote execution server. Both give the same
-/// result.
+/// Runs build steps ([BuildAction]), such as a call to a build backend. A step gives the same
+/// result whether it runs on this machine or on a remote server.
 public interface BuildActionExecutor {
 
-  /// Executes an action and returns its result. A failed command does not throw, but yields a
-  /// result with its exit code.
+  /// Runs one build command. Reads its input files from the cache, and stores its output files
+  /// there. If the command fails, the result has a nonzero exit code.
   ///
-  /// The action's inputs must be in the cache, and its outputs are stored there.
-  ///
-  /// @throws org.asaman.formats.problem.AsamanException if the action could not be run at all
-  /// @throws InterruptedException if the calling thread is interrupted; the action is stopped first
+  /// @throws org.asaman.formats.problem.AsamanException if the command could not be run at all
+  /// @throws InterruptedException if this thread is interrupted, which also stops the command
   BuildActionResult execute(BuildAction action, Observer observer) throws InterruptedException;
 
-  /// Receives progress updates from a running action.
+  /// Receives progress updates from a running build step.
   interface Observer {
-    /// Called when a remote action enters a phase: `upload`, `queue`, [#BUILD_PHASE] or `download`.
+    /// Called when a remote build step enters a new phase: `upload`, `queue`, `build` or
+    /// `download`.
     void onPhase(String phase);
 
-    /// Called with the latest progress parsed from the log of a local action.
+    /// Called when the log of a running build shows new progress. Only builds on this machine
+    /// report progress.
     default void onProgress(BuildStepProgress progress) {}
   }
 
-  /// Makes an input directory available to later actions.
-  default void registerInput(LazyInputDirectory input) {
+  /// Makes a directory available as an input to later build commands. By default, stores its files
+  /// in the cache.
+  default void registerInput(LazilyCachedInputDirectory input) {
     input.storeFiles();
   }
 
   String BUILD_PHASE = "build";
 
-  /// The exit code of an action that timed out. It is above 255, so it cannot be confused with a
-  /// Unix exit code.
+  /// The exit code reported when a build step times out. It is above 255, so it cannot be confused
+  /// with a real Unix exit code.
   int TIMED_OUT = 1124;
 
-  /// The exit code of an action whose log or output files exceeded their size limit.
+  /// The exit code that asaman reports if a build step's log or output files are too large. It is
+  /// above 255, so it cannot clash with a Unix exit code.
   int OUTPUT_LIMIT_EXCEEDED = 1125;
 
-  /// The exit code of an action that was killed for using too much memory or too many processes.
+  /// The exit code that asaman reports when a build is killed for using too much memory or too many
+  /// processes.
   int RESOURCE_LIMIT_EXCEEDED = 1126;
 }

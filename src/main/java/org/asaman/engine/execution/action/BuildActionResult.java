@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.digest.Digest;
 
-/// The output files, exit code and log of a build action. This is the `ActionResult` of Bazel's
-/// Remote Execution API.
+/// The result of one sandboxed build step. It corresponds to `ActionResult` in Bazel's Remote
+/// Execution API.
 ///
 /// @param outputs the output files, with paths relative to the working directory
-/// @param log the interleaved standard output and standard error
-/// @param worker the name of the sandbox that ran the action, or [#REMOTE_WORKER]
+/// @param log the digest of the combined stdout and stderr
+/// @param worker where the step ran: the name of a local sandbox, or [#REMOTE_WORKER]
 /// @param seconds the run time, or 0 if unknown
 public record BuildActionResult(
     List<OutputFile> outputs, int exitCode, Digest log, String worker, long seconds) {
 
-  /// Used in place of a sandbox name if the action ran on another machine.
+  /// The value of [#worker] for a build step that ran on another machine.
   public static final String REMOTE_WORKER = "remote";
 
   public record OutputFile(String path, Digest digest, boolean executable) {}

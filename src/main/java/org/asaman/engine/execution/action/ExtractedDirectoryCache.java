@@ -18,19 +18,19 @@ import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Caches extracted directories, such as toolchains, and checks them for corruption before use.
+/// Caches extracted directories, such as compiler installations.
 ///
-/// The check matters because a build may treat a corrupt compiler as missing, and silently omit a C
-/// extension. It covers file names, contents, modes and symlink targets. A corrupt directory is
-/// deleted, so that the caller extracts it again.
+/// Before a directory is used, its file names, contents, modes and symlinks are verified. A corrupt
+/// directory is deleted, and the caller must extract it again. Without this check, a broken
+/// compiler could make a build silently skip an optional C extension.
 ///
-/// @param section the subdirectory of the cache, such as `roots`
+/// @param section the name of the cache subdirectory to use
 public record ExtractedDirectoryCache(
     CacheStore store, String section, FileDigestCache digestCache) {
   /// Returns the cached directory with this name, or empty if it is missing or corrupt.
   ///
-  /// To detect corruption, its content is hashed. The hash must match either the one that [#put]
-  /// saved or the directory's name, since some directories are named after their hash.
+  /// A directory is intact if its content still has the hash that [#put] saved. A directory whose
+  /// name is the hash of its content is also intact.
   public Optional<Path> find(String name) {
     Optional<Path> folder =
         find(
@@ -43,10 +43,10 @@ public record ExtractedDirectoryCache(
     return folder;
   }
 
-  /// Returns the cached directory `name` if its files and symlinks match `treeDigest`.
+  /// Returns the cached directory with this name, if its files and symlinks match `treeDigest`.
   ///
-  /// Do not mount the result into a sandbox. Empty subdirectories and directory modes are not
-  /// checked, and they could affect a build.
+  /// This check misses extra empty subdirectories and changed directory permissions. Both could
+  /// affect a build, so do not mount the returned directory into a sandbox.
   public Optional<Path> findWithExactFiles(String name, Digest treeDigest) {
     return find(name, /* includeDirectories= */ false, treeDigest::equals);
   }
@@ -63,13 +63,13 @@ public record ExtractedDirectoryCache(
               return true;
             }
           } catch (NoSuchFileException | NotDirectoryException | AccessDeniedException _) {
-            // A missing or inaccessible entry means that the directory is corrupt. Other I/O
-            // errors, such as too many open files, do not.
+            // A file is missing or inaccessible, so the cached directory is corrupt and is deleted
+            // below. Other I/O errors, such as "too many open files", are no reason to delete it.
           } catch (IOException e) {
             throw store.ioError(e);
           }
-          // Delete the corrupt directory only if its inode is unchanged. Otherwise another process
-          // has already replaced it, and may be using the new one.
+          // Delete the corrupt directory, unless another process has just replaced it with a fresh
+          // copy. A fresh copy has a different inode, and may be in use.
           if (inode.equals(inode(folder))) {
             store.removeFolder(folder);
           }
@@ -94,8 +94,9 @@ public record ExtractedDirectoryCache(
         : store.commitFolder(folder, section, name);
   }
 
-  /// Returns the cache key that records `treeDigest` as a valid hash for the directory `name`.
-  /// Several hashes can be valid, because concurrent runs may generate different `.pyc` files.
+  /// Returns the key of the cache entry that says "this digest is valid for this directory". A
+  /// directory can have several valid digests, because concurrent runs may generate different
+  /// `.pyc` files for it.
   private Digest integrityKey(String name, Digest treeDigest) {
     return Digest.ofLines("folder seal 1", section, name, treeDigest.toString());
   }
@@ -104,7 +105,7 @@ public record ExtractedDirectoryCache(
     return ExceptionTranslator.tryRead(() -> UnixFileStat.of(folder).inode());
   }
 
-  /// Computes the digest of a folder on disk, as [MerkleTreeBuilder] would.
+  /// Computes the Merkle tree digest of a folder on disk.
   private record TreeHasher(
       FileDigestCache digestCache, Map<Path, Digest> knownDigests, boolean includeDirectories) {
     Digest digest(Path folder) throws IOException {
@@ -149,9 +150,9 @@ public record ExtractedDirectoryCache(
       return nodes;
     }
 
-    /// Includes a file's permissions in the hash of its directory. Merkle tree nodes have no field
-    /// for the full Unix mode, so it is stored in a fake entry named `NAME/mode`. No real file name
-    /// contains a slash.
+    /// Makes a directory's hash depend on a file's permissions, by adding a fake entry named
+    /// `NAME/mode`. Normal entries store only the executable bit. The slash prevents a clash with a
+    /// real file name.
     private static void addModeMarker(
         Map<String, MerkleTreeDirectory.Node> nodes, String name, UnixFileStat status) {
       nodes.put(

@@ -20,8 +20,8 @@ public record MerkleTreeDirectory(SortedMap<String, Node> nodes) {
 
     /// A subdirectory.
     ///
-    /// @param message the digest of the serialized subdirectory. Do not rename this field: its name
-    ///   is part of stored data.
+    /// @param message the digest of the protobuf message that lists the subdirectory's entries. Do
+    ///   not rename this field, because its name is saved to disk
     record Folder(Digest message) implements Node {}
 
     record Link(String target) implements Node {}

@@ -55,11 +55,11 @@ public record MerkleTreeStore(CacheStore store) {
     return store.put(new MerkleTreeDirectory(nodes).toBytes());
   }
 
-  /// Rewrites every regular file in a tree, and returns the new tree's digest. All files lose their
-  /// executable bit.
+  /// Applies a function to every regular file in a tree, and returns the new tree's digest. No file
+  /// in the new tree is executable.
   ///
-  /// @param transform takes a file's path and content, and returns the new content, or empty to
-  ///   drop the file
+  /// @param transform maps a file's path and digest to the digest of its new content. An empty
+  ///   result removes the file
   public Digest transformFiles(
       Digest folder, BiFunction<String, Digest, Optional<Digest>> transform) {
     SortedMap<String, Node> nodes = new TreeMap<>();

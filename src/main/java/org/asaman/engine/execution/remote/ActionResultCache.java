@@ -7,13 +7,13 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Caches the results of build actions, locally and optionally on a remote server.
+/// Caches the results of sandboxed build steps, locally and optionally on a remote server.
 ///
-/// A downloaded result is stored under a key that includes the server's URL. Runs that do not use
-/// that server therefore never see its results.
+/// When a server's result is saved locally, its cache key includes the server's URL. This keeps the
+/// result out of runs that do not use that server.
 public record ActionResultCache(CacheStore store, Optional<RemoteActionCache> remote) {
-  /// Looks up an action's result in the local cache, and then in the remote cache. A result with a
-  /// missing log or output file counts as a miss.
+  /// Looks up the result of a build step, first in the local cache and then in the remote cache.
+  /// Ignores a result if its log or one of its output files is missing.
   public Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {
     Optional<BuildActionResult> localResult = readCached(action.digest());
     if (localResult.isPresent() || remote.isEmpty()) {
@@ -23,7 +23,8 @@ public record ActionResultCache(CacheStore store, Optional<RemoteActionCache> re
     if (cachedRemoteResult.isPresent()) {
       return cachedRemoteResult;
     }
-    // Every build action produces files, so treat a result without outputs as a cache miss.
+    // A valid result always has output files. If the server's result has none, treat it as a cache
+    // miss.
     Optional<BuildActionResult> remoteResult =
         remote.get().get(action).filter(result -> !result.outputs().isEmpty());
     remoteResult.ifPresent(

@@ -17,14 +17,14 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Uploads the blobs that a server lacks. Each blob is checked and uploaded once per run, however
-/// many actions need it.
+/// Uploads the blobs that a remote build server does not have yet. Remembers which blobs are on the
+/// server, so that builds with shared inputs do not query or upload them twice.
 final class BlobUploader {
   private final ContentAddressableStorageClient cas;
   private final CacheStore store;
 
-  /// Allows one `uploadMissing` call at a time. Concurrent actions share most of their inputs, and
-  /// would otherwise upload the same blobs twice.
+  /// Allows one `uploadMissing` call at a time. Concurrent builds share most of their input files,
+  /// and would otherwise upload the same files twice.
   private final ReentrantLock uploadLock = new ReentrantLock();
 
   private final Set<Digest> blobsOnServer = ConcurrentHashMap.newKeySet();
@@ -54,15 +54,12 @@ final class BlobUploader {
     }
   }
 
-  /// Uploads everything needed to run an action: its command, input files and root file system.
-  /// Skips blobs that the server already has.
-  ///
-  /// @param actionBlob the serialized action
-  /// @param rootfs empty if there is no root file system to upload
-  void uploadAction(BuildAction action, UploadableBlob actionBlob, Optional<RootfsManifest> rootfs)
+  /// Uploads everything that a remote build needs: its command, its input files and its root file
+  /// system, if any. Skips blobs that the server already has.
+  void uploadAction(BuildAction action, UploadableBlob serializedAction, Optional<RootfsManifest> rootfs)
       throws InterruptedException {
     List<UploadableBlob> blobs =
-        new ArrayList<>(List.of(actionBlob, UploadableBlob.of(action.command(), store)));
+        new ArrayList<>(List.of(serializedAction, UploadableBlob.of(action.command(), store)));
     Set<Digest> visitedFolders = new HashSet<>();
     collectBlobs(action.inputRoot(), Map.of(), blobs, visitedFolders);
     if (rootfs.isPresent()) {

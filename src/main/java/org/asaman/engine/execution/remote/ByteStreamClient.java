@@ -81,8 +81,8 @@ record ByteStreamClient(
 
   /// Downloads a blob into the local cache and verifies its digest.
   ///
-  /// The timeout does not grow with the blob's size, so a stalled server is detected quickly. After
-  /// a timeout, the download resumes as long as it is making progress.
+  /// Each request has a fixed timeout, to detect a stalled server quickly. A large blob may hit
+  /// that timeout. If data was still arriving, a new request continues where the last one stopped.
   void download(Digest digest) throws InterruptedException {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path file = folder.resolve("content");

@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 
-/// Retries a server's gRPC calls after transient errors, and turns permanent failures into one-line
-/// error messages.
+/// Retries gRPC calls after transient errors. Turns permanent failures into one-line error
+/// messages.
 final class GrpcRetrier {
   /// Timeouts get fewer attempts than other errors, because each takes a minute or more.
   private static final int MAX_ATTEMPTS_ON_TIMEOUT = 2;
@@ -54,9 +54,9 @@ final class GrpcRetrier {
     return new GrpcRetrier(serverName, newPolicy, secrets, reconnect);
   }
 
-  /// Runs a call, and retries it after transient errors as often as the policy allows.
+  /// Runs a gRPC call, and retries it after transient errors.
   ///
-  /// @param callDescription completes error messages such as "the server failed when asked for ..."
+  /// @param callDescription what the call requests, such as "a log"; used in error messages
   <T> T execute(String callDescription, ValueOrProblem.Step<T> call) throws InterruptedException {
     for (int failures = 1; ; failures++) {
       try {
@@ -196,6 +196,6 @@ final class GrpcRetrier {
     for (String secret : secrets) {
       line = line.replace(secret, "***");
     }
-    return PrintableText.truncate(line, MAX_MESSAGE_LENGTH);
+    return DisplayTextSanitizer.truncate(line, MAX_MESSAGE_LENGTH);
   }
 }

@@ -26,19 +26,19 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// the remote cache.
 public final class RemoteActionCache {
   private final RemoteServerSession server;
-  private final boolean required;
+  private final boolean failOnError;
   private final Consumer<String> warnings;
   private final AtomicBoolean disabled = new AtomicBoolean();
   private final AtomicBoolean readOnly;
 
   final Set<Digest> actionsCachedOnServer = ConcurrentHashMap.newKeySet();
 
-  /// Creates a client for the server's cache.
+  /// Creates a client for the server's cache of build results.
   ///
-  /// @param required true if a server error during a lookup is fatal; false to only warn
-  RemoteActionCache(RemoteServerSession server, boolean required, Consumer<String> warnings) {
+  /// @param failOnError true to throw if the server fails during a lookup; false to only warn
+  RemoteActionCache(RemoteServerSession server, boolean failOnError, Consumer<String> warnings) {
     this.server = server;
-    this.required = required;
+    this.failOnError = failOnError;
     this.warnings = warnings;
     this.readOnly = new AtomicBoolean(!server.capabilities.allowsCacheUpdates());
   }
@@ -60,7 +60,7 @@ public final class RemoteActionCache {
       Digest actionDigest = server.serializeAction(action).digest();
       Optional<Reapi.ActionResult> remoteResult = getActionResult(actionDigest);
       if (remoteResult.isEmpty() || remoteResult.get().getExitCode() != 0) {
-        // Treat a cached failure as a miss, because the action may succeed when run again.
+        // Treat a cached failure as a cache miss, because the build may succeed when run again.
         return Optional.empty();
       }
       BuildActionResult result = server.resultDownloader.download(remoteResult.get());
@@ -69,7 +69,7 @@ public final class RemoteActionCache {
     } catch (MissingBlobException _) {
       return Optional.empty(); // Treat evicted outputs as a cache miss.
     } catch (AsamanException e) {
-      if (required) {
+      if (failOnError) {
         throw e;
       }
       if (disabled.compareAndSet(false, true)) {

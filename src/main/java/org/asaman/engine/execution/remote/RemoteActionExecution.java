@@ -27,8 +27,7 @@ import org.asaman.formats.digest.Digest;
 /// Tracks the remote execution of one action until it finishes or times out. Starts it with
 /// `Execute`, and reattaches with `WaitExecution` whenever the stream breaks or goes idle.
 final class RemoteActionExecution {
-  /// If a gRPC stream stayed open this long before failing, earlier failures no longer count
-  /// towards the retry limit.
+  /// The retry counter is reset if a gRPC stream has stayed open for this long.
   private static final Duration HEALTHY_STREAM_DURATION = Duration.ofMinutes(1);
 
   private static final Metadata.Key<com.google.rpc.Status> STATUS_DETAILS_KEY =
@@ -53,12 +52,11 @@ final class RemoteActionExecution {
   private Instant deadline;
   private boolean executing;
 
-  /// Prepares the remote execution of one action.
+  /// Prepares to run one build command on a remote server.
   ///
-  /// @param executionTimeout the time limit for running the action. It starts when the server
-  ///   reports the `EXECUTING` stage
-  /// @param timeoutIncludingQueue the time limit for queueing and running together. It applies
-  ///   until the server reports `EXECUTING`, which some servers never do
+  /// @param executionTimeout the time limit once the server reports that the command has started
+  /// @param timeoutIncludingQueue the time limit until then. It must cover both queueing and
+  ///   running, because some servers never report the start
   RemoteActionExecution(
       GrpcConnection connection,
       Digest actionDigest,
@@ -75,9 +73,9 @@ final class RemoteActionExecution {
     this.deadline = Instant.now().plus(timeoutIncludingQueue);
   }
 
-  /// Executes the action and returns the server's response, or empty if the action timed out.
+  /// Runs the build command on the server. Returns the server's response, or empty after a timeout.
   ///
-  /// @throws MissingBlobException if the server lacks one of the action's inputs
+  /// @throws MissingBlobException if the server lacks one of the build's input files
   Optional<Reapi.ExecuteResponse> run() throws InterruptedException {
     try {
       while (Instant.now().isBefore(deadline)) {
@@ -113,8 +111,8 @@ final class RemoteActionExecution {
             Reapi.WaitExecutionRequest.newBuilder().setName(operationName).build());
   }
 
-  /// Opens a stream and reads updates until the operation is done. Returns empty if the stream goes
-  /// idle or the deadline passes.
+  /// Waits for the result of the remote build by reading the server's status updates. Returns empty
+  /// if the server is silent for too long or the build times out.
   private Optional<Reapi.ExecuteResponse> awaitResponse() throws InterruptedException {
     BlockingClientCall<?, Operation> stream = openStream();
     try {
@@ -152,8 +150,8 @@ final class RemoteActionExecution {
     }
   }
 
-  /// Tells the observer whether the action is queued or building. Starts the execution timeout when
-  /// a worker begins the action.
+  /// Reports whether the remote build step is queued or running. Starts the execution timeout when
+  /// the step begins to run.
   private void trackStage(Operation operation) {
     Reapi.ExecutionStage.Value stage;
     try {
@@ -231,8 +229,8 @@ final class RemoteActionExecution {
     }
     failures++;
     if (operationName.isEmpty()) {
-      // The action will run again from the start, with a fresh timeout. Count the restarts, so that
-      // this cannot repeat forever.
+      // The remote build cannot be resumed, so restart it with a fresh timeout. Count the restarts
+      // to avoid retrying forever.
       restarts++;
       executing = false;
       deadline = Instant.now().plus(timeoutIncludingQueue);
@@ -243,8 +241,8 @@ final class RemoteActionExecution {
         Math.max(failures, restarts));
   }
 
-  /// Returns true if the server rejected an action because an input blob is missing. Servers report
-  /// this as `FAILED_PRECONDITION` with a `MISSING` violation.
+  /// Returns true if the server refused to run a build because it lacks an input file. The gRPC
+  /// status is then `FAILED_PRECONDITION`, with an error detail of type `MISSING`.
   private static boolean isMissingBlobError(StatusRuntimeException e) {
     if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION || e.getTrailers() == null) {
       return false;
@@ -264,8 +262,8 @@ final class RemoteActionExecution {
     }
   }
 
-  /// Asks the server to cancel the action if it is still running. Ignores errors, because not every
-  /// server supports cancellation.
+  /// Asks the server to cancel this build step if it is still running. Ignores errors, because not
+  /// every server supports cancellation.
   private void cancel() {
     if (operationName.isEmpty()) {
       return;

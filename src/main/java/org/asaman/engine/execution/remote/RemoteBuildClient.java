@@ -11,7 +11,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
+import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 
 /// A client for a server that implements Bazel's Remote Execution API. The server either runs
 /// builds on its workers or only caches their results.
@@ -31,16 +31,19 @@ public final class RemoteBuildClient implements AutoCloseable {
 
   /// The Python interpreter and files that a remote worker must have to run builds.
   ///
-  /// @param files local files that must be identical on the worker; used when no root file system
-  ///   is uploaded
+  /// @param files local files of which the worker must have identical copies; needed only if
+  ///   `rootfs` is empty
+  /// @param rootfs the root file system to upload for the builds
   public record WorkerRequirements(
       String interpreter,
-      PythonSharedLibraryPath libraryPath,
+      PythonLdLibraryPath libraryPath,
       List<Path> files,
       Optional<RootfsDirectory> rootfs) {}
 
-  /// The result of a successful check of the remote workers: an executor that runs actions on them,
-  /// and their compiler versions.
+  /// Remote workers that passed the check in [#probeWorkers].
+  ///
+  /// @param executor runs builds on these workers
+  /// @param toolchain the compilers installed on these workers
   private record ProbedWorkers(BuildActionExecutor executor, SystemToolchain toolchain) {}
 
   RemoteBuildClient(RemoteServerSession server, Usage usage, Consumer<String> warnings) {
@@ -87,7 +90,7 @@ public final class RemoteBuildClient implements AutoCloseable {
     return actionCache;
   }
 
-  /// Returns true if actions run on the server, and false if it is only a cache.
+  /// Returns true if the server is used to run builds, and false if it is used only as a cache.
   public boolean executesActions() {
     return usage.executesActions();
   }
@@ -101,8 +104,8 @@ public final class RemoteBuildClient implements AutoCloseable {
     return probeWorkers(requirements).toolchain();
   }
 
-  /// Runs a test action to check that the remote workers have the required Python and files. The
-  /// result is cached for each `requirements` value.
+  /// Checks that the remote workers have the required Python and files, by running a script on one
+  /// worker. The result is cached.
   private ProbedWorkers probeWorkers(WorkerRequirements requirements) {
     return probedWorkers.get(
         requirements,

@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// The URL, credentials and platform properties for a Remote Execution API server.
+/// The settings for connecting to a Remote Execution API server.
 ///
 /// @param headers sent with every call; their values are secrets and are never printed
-/// @param caCertificates used to verify the server's certificate; empty for Java's trust store
+/// @param caCertificates used to verify the server's certificate; empty to use Java's trust store
 /// @param clientCertificate a PEM file for mutual TLS
 /// @param clientKey the PEM file with the private key of `clientCertificate`
-/// @param platformProperties added to every action that is sent to the server
+/// @param platformProperties key-value pairs that tell the server which kind of worker to use
 public record RemoteConnectionOptions(
     RemoteServerUrl address,
     SortedMap<String, String> headers,

@@ -11,11 +11,11 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
 
-/// Executes build actions on a remote server's workers.
+/// Runs build steps on a remote execution server.
 ///
-/// @param cachePolicy decides whether the server may return a cached result instead of executing
-/// @param jobs the number of concurrent actions. The timeout of a queued action is multiplied by
-///   this number, because the server may run them one at a time.
+/// @param cachePolicy whether the server may return a cached result
+/// @param jobs how many steps asaman submits at once. The server may run them one by one, so a step
+///   may wait in the queue for `jobs * timeout`
 record RemoteExecutor(
     RemoteServerSession server,
     Optional<RootfsManifest> rootfs,
@@ -52,8 +52,8 @@ record RemoteExecutor(
         if (response.get().getResult().getExitCode() != 0
             && response.get().getCachedResult()
             && !skipCacheLookup) {
-          // The server returned a cached failure. Run the action again, because the cause may have
-          // been temporary, such as lack of memory.
+          // The server returned a failed build from its cache. Build again, because the cause may
+          // have been temporary, such as lack of memory.
           skipCacheLookup = true;
           continue;
         }
@@ -62,7 +62,8 @@ record RemoteExecutor(
         actionCache.actionsCachedOnServer.add(actionBlob.digest());
         return result;
       } catch (MissingBlobException e) {
-        // The server has evicted an input or output. Upload the inputs and run the action again.
+        // The server has evicted an input or output file from its cache. Upload the inputs again,
+        // and rerun the build.
         server.uploader.invalidate();
         skipCacheLookup = true;
         server.retrier.backOffOrThrow(

@@ -3,14 +3,14 @@ package org.asaman.engine.execution.remote;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.execution.action.BuildAction;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.cache.CacheStore;
 
 /// The state shared by all calls to one remote build server: the connection, capabilities, uploader
 /// and downloader.
 final class RemoteServerSession {
-  /// The `--remote-property` key that selects a container image for remote builds. Users need it if
-  /// their server cannot use the root file system that asaman uploads.
+  /// The key in `--remote-property container-image=IMAGE`. This option makes the server build in
+  /// that image, for servers that cannot use an uploaded root file system.
   private static final String CONTAINER_IMAGE_PROPERTY = "container-image";
 
   final GrpcConnection connection;
@@ -18,7 +18,7 @@ final class RemoteServerSession {
   final RemoteServerCapabilities capabilities;
   final CacheStore store;
   final BlobUploader uploader;
-  final ActionResultDownloader resultDownloader;
+  final RemoteBuildResultDownloader resultDownloader;
 
   RemoteServerSession(
       GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
@@ -29,11 +29,11 @@ final class RemoteServerSession {
     this.capabilities = capabilities;
     this.store = store;
     this.uploader = new BlobUploader(cas, store);
-    this.resultDownloader = new ActionResultDownloader(store, cas, retrier);
+    this.resultDownloader = new RemoteBuildResultDownloader(store, cas, retrier);
   }
 
-  /// Serializes an action for the server, adding the user's `--remote-property` values. Any such
-  /// value changes the action's digest.
+  /// Serializes a build step for the remote server. The result includes the user's
+  /// `--remote-property` options, so its digest can differ from `action.digest()`.
   UploadableBlob serializeAction(BuildAction action) {
     return UploadableBlob.of(action.toBytes(platformProperties(action)));
   }
@@ -42,15 +42,15 @@ final class RemoteServerSession {
     SortedMap<String, String> userProperties = connection.options.platformProperties();
     SortedMap<String, String> properties = new TreeMap<>(action.executionProperties().overrides());
     if (userProperties.containsKey(CONTAINER_IMAGE_PROPERTY)) {
-      properties.remove(ExecutionProperties.ROOTFS_DIGEST);
+      properties.remove(SandboxExecutionSettings.ROOTFS_DIGEST);
     }
     properties.putAll(userProperties);
     return properties;
   }
 
-  /// Returns true if the action has a root file system that must be uploaded. No upload is needed
-  /// if the user set a `container-image` for the remote workers.
+  /// Returns true if the server needs a copy of this build step's root file system. If the user set
+  /// the `container-image` property, the server uses that image instead.
   boolean needsRootfsUpload(BuildAction action) {
-    return platformProperties(action).containsKey(ExecutionProperties.ROOTFS_DIGEST);
+    return platformProperties(action).containsKey(SandboxExecutionSettings.ROOTFS_DIGEST);
   }
 }

@@ -13,7 +13,7 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -36,15 +36,18 @@ record RemoteWorkerProbe(
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /// Roughly how many files to hash when checking that a worker uses the requested root file
-  /// system. A sample is enough, because an unwanted mount would replace a whole folder.
+  /// system.
+  ///
+  /// The risk is that the worker mounts its own folder over one such as `/usr`. That replaces many
+  /// files at once, so a sample detects it.
   private static final int ROOTFS_SAMPLE_SIZE = 500;
 
   private static final long MAX_REPORT_BYTES = 1 << 20;
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Runs a script on one remote worker, and throws if its Python or files differ from
-  /// `requirements`.
+  /// Runs a script on one remote worker, and throws unless the worker has the required Python and
+  /// files.
   ///
   /// @return the versions of the worker's compilers and other system tools
   SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs)
@@ -132,9 +135,9 @@ record RemoteWorkerProbe(
         requirements
             .rootfs()
             .map(rootfs ->
-                ExecutionProperties.DEFAULT.with(
-                    ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString()))
-            .orElse(ExecutionProperties.DEFAULT),
+                SandboxExecutionSettings.DEFAULT.with(
+                    SandboxExecutionSettings.ROOTFS_DIGEST, rootfs.digest().toString()))
+            .orElse(SandboxExecutionSettings.DEFAULT),
         TIMEOUT);
   }
 

@@ -23,8 +23,9 @@ import org.asaman.formats.problem.ProblemFormatter;
 record RootfsManifest(
     RootfsDirectory rootfs, SortedMap<String, Digest> files, Map<Digest, Path> pathsByDigest) {
 
-  /// Hashes every file of a root file system, and saves its directory listings in `store` for
-  /// upload. Throws if the files no longer match `rootfs.digest()`.
+  /// Creates the manifest by hashing every file of a root file system. Also saves the resulting
+  /// Merkle tree in the cache, so that it can be uploaded to a build server. Throws if the tree
+  /// does not match `rootfs.digest()`.
   static RootfsManifest read(RootfsDirectory rootfs, CacheStore store) {
     RootfsManifest manifest = new RootfsManifest(rootfs, new TreeMap<>(), new HashMap<>());
     MerkleTreeBuilder tree = new MerkleTreeBuilder();

@@ -16,7 +16,7 @@ import org.asaman.engine.index.registry.OciRegistryClient;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -163,7 +163,7 @@ record ContainerImage(
     String digest = descriptor.path("digest").asString("");
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
       throw new UncheckedIOException(
-          new IOException("it names a part by no SHA-256: '" + PrintableText.escape(digest) + "'"));
+          new IOException("it names a part by no SHA-256: '" + DisplayTextSanitizer.escape(digest) + "'"));
     }
     return digest.substring(digest.indexOf(':') + 1);
   }

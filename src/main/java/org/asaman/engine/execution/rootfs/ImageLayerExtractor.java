@@ -29,8 +29,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   private final RootfsDirectory rootfs;
   private final ArchiveExtractor extractor;
 
-  /// The paths that this layer has written, with their parent folders. Deletion markers (`.wh.*`)
-  /// apply only to lower layers, so they skip these paths.
+  /// The paths written by this image layer, including their parent folders. A whiteout entry
+  /// (`.wh.NAME`) must not delete these paths, because it applies only to earlier layers.
   private final Set<String> layerPaths = new HashSet<>();
 
   long bytesWritten;

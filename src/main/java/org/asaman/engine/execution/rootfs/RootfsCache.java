@@ -11,7 +11,7 @@ import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.index.registry.OciRegistryClient;
@@ -140,7 +140,7 @@ public record RootfsCache(CacheStore store) {
   }
 
   private static Optional<Digest> tarCacheKey(Path tar) throws IOException {
-    return HostFileCache.fingerprint(tar)
+    return FileDependentResultCache.fingerprint(tar)
         .map(fingerprint -> Digest.ofUtf8("root of " + fingerprint));
   }
 

@@ -16,25 +16,25 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.WindowsFileRetry;
+import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
-/// Copies a build's input files into its [HostBuildDirectory]. This is needed with Landlock or
-/// without a sandbox, where nothing can be mounted.
+/// Copies a build's input files into its build directory on the host. Landlock builds and
+/// unsandboxed builds need copies, because they cannot mount the inputs.
 ///
-/// Windows needs two workarounds. It has no executable bit, so executables are listed in a file
-/// named `executables`. Most Windows users cannot create symlinks, so each symlink becomes a copy
+/// Windows has no executable bit, so there the executables are listed in a file named
+/// `executables`. Most Windows users cannot create symlinks, so each symlink is replaced by a copy
 /// of its target.
 final class BuildInputCopier {
   private static final ArchiveLimits ARCHIVE_LIMITS =
@@ -56,13 +56,13 @@ final class BuildInputCopier {
     this.isWindows = operatingSystem == OperatingSystem.WINDOWS;
   }
 
-  /// Copies the cached directory with the digest `inputs` into the build directory.
-  void copyInputs(Digest inputs, Map<Digest, LazyInputDirectory> lazyInputs) throws IOException {
-    for (var input : new MerkleTreeStore(store).readEntries(inputs).entrySet()) {
+  /// Copies a build's input files from the cache into the build directory.
+  void copyInputs(Digest inputRootDigest, Map<Digest, LazilyCachedInputDirectory> lazyInputs) throws IOException {
+    for (var input : new MerkleTreeStore(store).readEntries(inputRootDigest).entrySet()) {
       Path target = folder.resolve(input.getKey());
       switch (input.getValue()) {
         case Node.File(Digest content, boolean _) ->
-            WindowsFileRetry.copy(store.verifiedPath(content), target);
+            WindowsFileOperationRetrier.copy(store.verifiedPath(content), target);
         case Node.Folder(Digest directory) ->
             materializeDirectory(directory, Optional.ofNullable(lazyInputs.get(directory)), target);
         case Node.Link _ -> {}
@@ -76,26 +76,26 @@ final class BuildInputCopier {
   }
 
   private void materializeDirectory(
-      Digest directory, Optional<LazyInputDirectory> lazyInput, Path target) throws IOException {
+      Digest directory, Optional<LazilyCachedInputDirectory> lazyInput, Path target) throws IOException {
     InputSink sink =
         new InputSink(
             new ArchiveExtractor(
                 new ExtractionDirectory(FilePermissions.createPublicFolder(target))));
-    switch (lazyInput.flatMap(LazyInputDirectory::localForm).orElse(null)) {
-      case LazyInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
+    switch (lazyInput.flatMap(LazilyCachedInputDirectory::localForm).orElse(null)) {
+      case LazilyCachedInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
         copyTree(source, target);
         for (var mount : mounts.entrySet()) {
           copyTree(mount.getValue(), target.resolve(mount.getKey()));
         }
       }
-      case LazyInputDirectory.TarArchive(Digest tar) -> {
+      case LazilyCachedInputDirectory.TarArchive(Digest tar) -> {
         try (InputStream archive =
             new BufferedInputStream(Files.newInputStream(store.verifiedPath(tar)))) {
           RootfsArchiveReader.readTarStream(archive, "the source", ARCHIVE_LIMITS, sink);
         }
       }
       case null -> {
-        lazyInput.ifPresent(LazyInputDirectory::storeFiles);
+        lazyInput.ifPresent(LazilyCachedInputDirectory::storeFiles);
         streamTree(directory, "", sink);
       }
     }
@@ -148,7 +148,7 @@ final class BuildInputCopier {
 
   /// Copies `source` recursively, and returns the number of files and directories copied.
   private int copyTree(Path source, Path target) throws IOException {
-    List<Path> files = FolderListing.walk(source);
+    List<Path> files = DirectoryLister.walk(source);
     for (Path file : files) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -156,7 +156,7 @@ final class BuildInputCopier {
           Path _ = FilePermissions.createPublicFolder(copy);
         }
       } else {
-        WindowsFileRetry.copy(file, copy);
+        WindowsFileOperationRetrier.copy(file, copy);
       }
       if (executables.contains(file)) {
         executables.add(copy);

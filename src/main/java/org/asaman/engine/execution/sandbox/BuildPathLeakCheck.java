@@ -14,11 +14,11 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Rejects a wheel whose content depends on the path of its build directory. This matters when a
-/// build had to use a random directory, because nobody could reproduce such a wheel.
+/// Rejects a wheel that was built in a randomly named directory if its content depends on that
+/// directory's path. Nobody could reproduce such a wheel.
 ///
-/// The check compares two builds from different directories. Searching the wheel for the path would
-/// miss a hash of the path, such as a build ID.
+/// The check compares two wheels built in different directories. Searching one wheel for the path
+/// is not enough, because a compiler may embed only a hash of the path.
 final class BuildPathLeakCheck {
   private BuildPathLeakCheck() {}
 

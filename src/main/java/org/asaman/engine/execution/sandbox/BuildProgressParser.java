@@ -58,7 +58,8 @@ final class BuildProgressParser {
     } else if (percentage.matches()) {
       updateProgress(Integer.parseInt(percentage.group(1)), PERCENT_TOTAL);
     } else if (!hasStepsLeft() && COMPILATION_PATTERN.matcher(text).matches()) {
-      // Plain make, setuptools and sometimes Cargo print no total, so just count the compiler runs.
+      // Count compiler invocations, because the total number of steps is unknown. Plain make and
+      // setuptools never print it, and Cargo does not always.
       progress = Optional.of(new BuildStepProgress(++compilationCount, OptionalInt.empty()));
     }
   }

@@ -32,9 +32,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.FileLocks;
+import org.asaman.engine.host.files.PollingFileLocker;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.process.ExecutableSearchPath;
@@ -42,17 +42,16 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
-/// A build's working directory on the host, used with Landlock or without a sandbox. The directory
-/// is private to the user, locked while in use, and deleted on close. If asaman is killed,
-/// `leftovers.py` deletes it in a later run.
+/// A build's working directory on the host, used with Landlock or without a sandbox.
 ///
-/// On Windows the directory is in the user's temporary directory, because anyone can write to
-/// `C:\tmp`.
+/// The directory is private to the user, locked while in use, and deleted on close. After a crash,
+/// a later run deletes it.
 ///
-/// @param requestedPath the path that the build asks for, such as `/tmp/pip-wheel-build/demo-1.0`
-/// @param folder the directory that is actually used
+/// @param requestedPath a Unix path, such as `/tmp/pip-wheel-build/demo-1.0`
+/// @param folder the actual location. On Windows it is under `%TEMP%`, because anyone can write to
+///   `C:\tmp`
 record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore, FileChannel lock)
     implements AutoCloseable {
   /// Lets other users traverse the parent of the build directories. If asaman runs as root, each
@@ -83,10 +82,11 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     return acquire(requestedPath, folder);
   }
 
-  /// Locks and creates the requested build directory. If that fails, uses a random directory
-  /// instead, so that another user cannot block the build.
+  /// Locks and creates the requested build directory, or else a randomly named one.
   ///
-  /// A path outside `/tmp/pip-wheel-build` is always replaced with a random one.
+  /// The random directory is used if the requested one is unavailable, for example because another
+  /// user owns it. It is also used if the requested path is outside asaman's usual build root,
+  /// `/tmp/pip-wheel-build`.
   static HostBuildDirectory acquireWithFallback(String requestedPath)
       throws IOException, InterruptedException {
     try {
@@ -144,9 +144,9 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
 
   /// Locks the file `<folder>.lock`, waiting if another process holds the lock.
   ///
-  /// Retries if the file was deleted during the wait, because a lock on a deleted file protects
-  /// nothing. Each process deletes its lock file when done, so that other users can build at the
-  /// same path.
+  /// Each process deletes the file when done, because a leftover file would block other users. A
+  /// lock on a deleted file protects nothing, so this method retries if the file was deleted during
+  /// the wait.
   private static FileChannel acquireFileLock(Path folder) throws IOException, InterruptedException {
     Path file = lockFile(folder);
     while (true) {
@@ -175,16 +175,16 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     }
   }
 
-  /// Locks `channel`, which was opened from `file`. Returns false if another process has replaced
-  /// `file` in the meantime.
+  /// Locks `channel`, which was opened from `file`. Returns false if another process has since put
+  /// a new file at that path.
   ///
-  /// To detect that, the method writes a random size through the channel and reads the size of
-  /// `file`. Comparing inode numbers would be unreliable, because they are reused. Reopening `file`
-  /// would release the POSIX lock.
+  /// As a test, this method resizes the open file to a random length, and checks that the file at
+  /// the path has that length. Simpler tests fail: inode numbers get reused, and reopening and
+  /// closing the file would release the POSIX lock.
   static boolean lockAndVerify(FileChannel channel, Path file)
       throws IOException, InterruptedException {
-    var _ = FileLocks.acquire(channel);
-    // Another user may have recreated the parent directory during the wait.
+    var _ = PollingFileLocker.acquire(channel);
+    // While we waited for the file lock, another user may have replaced the parent directory.
     requirePrivate(parent(file));
     int randomSize = ThreadLocalRandom.current().nextInt(1, 1 << 17);
     int _ = channel.truncate(0).write(ByteBuffer.allocate(1), randomSize - 1L);
@@ -200,11 +200,12 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     return parent(folder).resolve(folder.getFileName() + ".lock");
   }
 
-  /// Prepares a command to run in this directory. The build may have asked for a different
-  /// directory. Replaces that requested path with the actual one in the arguments, the environment
-  /// and `.cargo/config.toml`.
+  /// Prepares a command to run in this directory.
+  ///
+  /// The command was written for a fixed build path, which may differ from this directory's path.
+  /// This method corrects the path in the arguments, the environment and `.cargo/config.toml`.
   SandboxSpec prepareSpec(
-      List<String> arguments, Map<String, String> environment, ExecutionProperties properties)
+      List<String> arguments, Map<String, String> environment, SandboxExecutionSettings properties)
       throws IOException {
     SortedMap<String, String> variables = new TreeMap<>();
     environment.forEach((name, value) -> variables.put(name, rewritePaths(value)));
@@ -248,7 +249,8 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
         .directory(folder.toFile());
   }
 
-  /// Replaces each occurrence of `requestedPath` in `text` with `folder`.
+  /// Rewrites the paths in `text` so that they point into the actual build directory instead of the
+  /// requested one.
   private String rewritePaths(String text) {
     return Pattern.compile(Pattern.quote(requestedPath) + "([\\w./-]*)")
         .matcher(text)
@@ -264,7 +266,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
       return Optional.of(List.of());
     }
     List<Path> files =
-        FolderListing.listUntracked(folder.resolve(outputDirectory)).stream()
+        DirectoryLister.listUntracked(folder.resolve(outputDirectory)).stream()
             .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
             .toList();
     if (files.stream().mapToLong(file -> file.toFile().length()).sum() > maxBytes) {
@@ -285,9 +287,9 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
   public void close() throws IOException {
     try (lock) {
       RecursiveDeleter.delete(folder);
-      // Delete the parent directory too, so that other users can build at the same path. On
-      // Windows, each user has a separate parent directory, and deleting it fails while another
-      // build runs.
+      // On Unix, all users build under the same parent directory, but only its owner can use it.
+      // Delete it so that another user can create it. On Windows, each user has a separate parent,
+      // and deleting it would fail during concurrent builds.
       if (!OperatingSystem.isWindows()) {
         Files.deleteIfExists(lockFile(folder));
         Files.deleteIfExists(parent(folder));

@@ -10,9 +10,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.WindowsFileRetry;
+import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
 /// A Landlock sandbox that gives a `--hermetic` build its own root file system.
 ///
@@ -87,7 +87,7 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
       return;
     }
     createDirectories(Objects.requireNonNull(target.getParent()));
-    for (Path file : FolderListing.walk(source)) {
+    for (Path file : DirectoryLister.walk(source)) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isSymbolicLink(file)) {
         String linkTarget = RootfsDirectory.readSymlink(file);
@@ -98,7 +98,7 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
         createDirectories(copy);
       } else {
         Files.deleteIfExists(copy);
-        WindowsFileRetry.copy(file, copy);
+        WindowsFileOperationRetrier.copy(file, copy);
       }
     }
   }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -142,10 +142,10 @@ record LandlockSandbox(
     }
   }
 
-  /// Tells the Python supervisor process which command to run, and which paths the command may
-  /// access.
+  /// A command to run in the sandbox, and the paths that it may access. This request goes to the
+  /// supervisor, a Python script that applies the Landlock rules and starts the command.
   ///
-  /// @param extraEntries further settings for the supervisor, passed as `key=value`
+  /// @param extraEntries additional `key=value` entries of the request
   record SupervisorRequest(
       List<String> command,
       Map<String, String> variables,
@@ -153,7 +153,7 @@ record LandlockSandbox(
       List<String> readablePaths,
       Map<String, List<?>> extraEntries) {}
 
-  List<String> commandLine(SupervisorRequest request, ExecutionProperties properties, Path scratch)
+  List<String> commandLine(SupervisorRequest request, SandboxExecutionSettings properties, Path scratch)
       throws IOException {
     Path requestFile =
         Files.writeString(scratch.resolve("request"), serializeRequest(request, properties));
@@ -172,9 +172,10 @@ record LandlockSandbox(
     return command;
   }
 
-  /// Serializes a request for the Python supervisor as NUL-terminated `key=value` entries. JSON is
-  /// avoided because importing `json` would double Python's startup time.
-  private String serializeRequest(SupervisorRequest request, ExecutionProperties properties)
+  /// Serializes the settings for the Python script that supervises the build. The format is
+  /// NUL-terminated `key=value` entries, because importing `json` would double the script's startup
+  /// time.
+  private String serializeRequest(SupervisorRequest request, SandboxExecutionSettings properties)
       throws IOException {
     List<String> readablePaths = new ArrayList<>(READABLE_PROC_FILES);
     readablePaths.addAll(request.readablePaths());
@@ -199,7 +200,7 @@ record LandlockSandbox(
     addEntry.accept("processors", properties.processors());
     addEntry.accept("processes", limits.maxProcesses());
     addEntry.accept("most_bytes", limits.totalFileBytes());
-    addEntry.accept("user", SandboxLauncher.isRoot() ? SandboxLauncher.randomUnusedUid() : 0);
+    addEntry.accept("user", SandboxLauncher.canSwitchUser() ? SandboxLauncher.randomUnusedUid() : 0);
     addEntry.accept("newest", maxAbiVersion);
     return text.toString();
   }

@@ -18,8 +18,8 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
@@ -29,10 +29,10 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Runs build actions on this machine, each in its own sandbox.
+/// Runs build commands ("actions") on this machine, each in its own sandbox.
 ///
-/// Input files are mounted read-only. When the command exits, the files in the action's first
-/// output directory are stored in the cache.
+/// Input files are mounted read-only. Output files are stored in the cache. If a command declares
+/// several output directories, only the first is stored.
 ///
 /// Do not call this class from a virtual thread: Linux kills a sandbox when the OS thread that
 /// started it ends.
@@ -61,7 +61,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   private final Optional<SandboxLauncher> launcher;
 
   private final SandboxLimits limits;
-  private final Map<Digest, LazyInputDirectory> lazyInputs = new ConcurrentHashMap<>();
+  private final Map<Digest, LazilyCachedInputDirectory> lazyInputs = new ConcurrentHashMap<>();
 
   private LocalActionExecutor(
       CacheStore store,
@@ -113,7 +113,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   /// Creates an executor whose builds see a separate root file system instead of the host's.
-  public static LocalActionExecutor create(CacheStore store, RootfsExecutionContext rootfsContext) {
+  public static LocalActionExecutor create(CacheStore store, RootfsProgramRunner rootfsContext) {
     return new LocalActionExecutor(
         store, Optional.empty(), Optional.of(rootfsContext.launcher()), SandboxLimits.forHost());
   }
@@ -124,7 +124,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   @Override
-  public void registerInput(LazyInputDirectory input) {
+  public void registerInput(LazilyCachedInputDirectory input) {
     lazyInputs.put(input.directory(), input);
   }
 
@@ -134,8 +134,10 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     return execute(action, "", observer);
   }
 
-  /// Executes an action with the given standard input. Use `stdin` for credentials: unlike the
-  /// action's inputs it is not cached, and unlike arguments it is hidden from other users.
+  /// Runs a build step with the given standard input.
+  ///
+  /// Pass credentials this way. Input files would end up in the cache, and command-line arguments
+  /// are visible to other users.
   public BuildActionResult execute(BuildAction action, String stdin) throws InterruptedException {
     return execute(action, stdin, _ -> {});
   }
@@ -205,7 +207,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     }
   }
 
-  /// A build action, with its arguments, environment and directories decoded from protobuf.
+  /// A build command that has been decoded from protobuf and is ready to run.
   private record ParsedAction(
       BuildAction action,
       List<String> arguments,
@@ -215,10 +217,11 @@ public final class LocalActionExecutor implements BuildActionExecutor {
       String outputDirectory,
       Observer observer) {}
 
-  /// Runs an action in a directory on the host, under Landlock or without a sandbox.
+  /// Runs a build step in a directory on the host, under Landlock or without a sandbox.
   ///
-  /// If the usual build directory is unavailable, Landlock uses a random one. The wheel is then
-  /// built twice, to check that the random path does not affect its content.
+  /// Under Landlock, this method falls back to a random directory if `workingDirectory` is
+  /// unavailable. It then builds the wheel in a second random directory too, and throws if the two
+  /// wheels differ.
   private BuildActionResult executeInHostDirectory(
       ParsedAction parsedAction, String workingDirectory, Path scratch)
       throws IOException, InterruptedException {
@@ -291,7 +294,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   private ProcessBuilder sandboxedProcessBuilder(SandboxSpec spec, Path scratch)
       throws IOException {
     List<String> command = launcher.orElseThrow().commandLine(spec, scratch);
-    return spec.properties().overrides().containsKey(ExecutionProperties.CALLER)
+    return spec.properties().overrides().containsKey(SandboxExecutionSettings.CALLER)
         ? unusualProcessBuilder(command)
         : processBuilder(command);
   }

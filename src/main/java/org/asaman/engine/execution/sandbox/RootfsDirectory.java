@@ -47,7 +47,8 @@ public record RootfsDirectory(Path folder, Digest digest) {
 
   private static final int MAX_PATH_ENTRIES = 100;
 
-  /// The kernel would not start a program with a larger environment.
+  /// The size limit for the file that defines environment variables. The kernel refuses to start a
+  /// program if its variables are too large.
   private static final long MAX_ENVIRONMENT_BYTES = 1L << 20;
 
   private static final Pattern VARIABLE_PATTERN = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*)=(.*)");

@@ -27,14 +27,16 @@ interface Sandbox {
     return true;
   }
 
-  /// Returns this sandbox, adapted for `--hermetic` builds. Their root file system consists of
-  /// untrusted conda packages, so its programs must not be used to set up the sandbox.
+  /// Returns a variant of this sandbox for `--hermetic` builds. These builds run in a root file
+  /// system made of untrusted conda packages. The variant must not run any program from those
+  /// packages during sandbox setup.
   default Sandbox forHermeticRootfs() {
     return this;
   }
 
-  /// Returns true if this sandbox is safe only with a trusted root file system, such as the host's.
-  /// For example, a sandbox that runs `mount` from an untrusted container image would be unsafe.
+  /// Returns true if this sandbox relies on the build's root file system being trustworthy. For
+  /// example, a sandbox might run that file system's `mount` program during setup. Such a sandbox
+  /// must not be used with an untrusted container image.
   default boolean trustsSystem() {
     return !hasMounts();
   }
@@ -42,14 +44,13 @@ interface Sandbox {
   /// Performs one-time setup. Call this before launching the first command in this sandbox.
   default void prepare() {}
 
-  /// Returns the command line that runs `spec` in this sandbox.
+  /// Returns the command line that launches a program in this sandbox.
   ///
-  /// The command line must wait for every sandboxed process to end. It must also apply the seccomp
-  /// filter, which it can read from [SandboxLauncher#SECCOMP_FD].
+  /// The returned command must apply the seccomp filter from the file descriptor
+  /// [SandboxLauncher#SECCOMP_FD]. It must exit only after all sandboxed processes have ended.
   ///
-  /// @param scratch an empty host directory for this launch
-  /// @param toAccessiblePath translates a host path, such as one under `/root`, into a path that
-  ///   the sandbox's unprivileged user can open
+  /// @param scratch an empty temporary directory on the host
+  /// @param toAccessiblePath maps a host path to one that the sandbox's unprivileged user can open
   List<String> commandLine(
       SandboxSystemMounts systemMounts,
       SandboxSpec spec,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
@@ -20,19 +20,20 @@ final class SandboxInputMounts {
   final List<BindMount> archives = new ArrayList<>();
 
   private final CacheStore store;
-  private final Map<Digest, LazyInputDirectory> lazyInputs;
+  private final Map<Digest, LazilyCachedInputDirectory> lazyInputs;
 
   private final Path scratch;
 
-  SandboxInputMounts(CacheStore store, Map<Digest, LazyInputDirectory> lazyInputs, Path scratch) {
+  SandboxInputMounts(CacheStore store, Map<Digest, LazilyCachedInputDirectory> lazyInputs, Path scratch) {
     this.store = store;
     this.lazyInputs = lazyInputs;
 
     this.scratch = scratch;
   }
 
-  /// Adds a mount under `workingDirectory` for each file and subdirectory in the cached directory
-  /// `inputs`.
+  /// Adds the mounts that make a build's input files appear in the sandbox's working directory.
+  ///
+  /// @param inputs the digest of the directory that holds the input files
   void add(Digest inputs, String workingDirectory) throws IOException {
     for (var input : new MerkleTreeStore(store).readEntries(inputs).entrySet()) {
       String target = "/" + workingDirectory + "/" + input.getKey();
@@ -46,18 +47,18 @@ final class SandboxInputMounts {
   }
 
   private void addFolder(Digest directory, String name, String target) throws IOException {
-    Optional<LazyInputDirectory> lazyInput = Optional.ofNullable(lazyInputs.get(directory));
-    switch (lazyInput.flatMap(LazyInputDirectory::localForm).orElse(null)) {
-      case LazyInputDirectory.OnDisk(Path folder, SortedMap<String, Path> mounts) -> {
+    Optional<LazilyCachedInputDirectory> lazyInput = Optional.ofNullable(lazyInputs.get(directory));
+    switch (lazyInput.flatMap(LazilyCachedInputDirectory::localForm).orElse(null)) {
+      case LazilyCachedInputDirectory.OnDisk(Path folder, SortedMap<String, Path> mounts) -> {
         binds.add(new BindMount(folder, target));
         mounts.forEach((relativePath, source) ->
             binds.add(new BindMount(source, target + "/" + relativePath)));
       }
-      case LazyInputDirectory.TarArchive(Digest tar) ->
+      case LazilyCachedInputDirectory.TarArchive(Digest tar) ->
           archives.add(
               new BindMount(store.verifiedPath(tar), SandboxSpec.ARCHIVE_DIRECTORY + name));
       case null -> {
-        lazyInput.ifPresent(LazyInputDirectory::storeFiles);
+        lazyInput.ifPresent(LazilyCachedInputDirectory::storeFiles);
         new MerkleTreeStore(store).materialize(directory, scratch.resolve(name));
         binds.add(new BindMount(scratch.resolve(name), target));
       }

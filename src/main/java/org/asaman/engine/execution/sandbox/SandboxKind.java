@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 
-/// The values of the `--sandbox` option, strongest sandbox first.
+/// The values of the `--sandbox` option. The sandboxes are listed from most to least secure, and
+/// `AUTO` tries them in that order.
 public enum SandboxKind {
   AUTO,
   BWRAP,
@@ -15,11 +16,11 @@ public enum SandboxKind {
   LANDLOCK,
   NONE;
 
-  /// Returns the sandboxes to try, in order. Omits a sandbox if a program that it needs, such as
-  /// `bwrap`, is missing.
+  /// Returns the sandboxes to try, in order. Omits sandboxes that need a missing program, such as
+  /// `bwrap`.
   ///
-  /// @param scriptDirectory an empty directory for the Landlock sandbox's scripts, which must
-  ///   outlive the sandbox
+  /// @param scriptDirectory an empty directory for the Landlock sandbox's scripts. Do not delete it
+  ///   while the sandbox is in use
   List<Sandbox> candidates(
       Map<String, String> environment, SandboxLimits limits, Path scriptDirectory) {
     return switch (this) {

@@ -20,7 +20,7 @@ import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 
 /// Launches a [Sandbox] as an unprivileged user, even if asaman runs as root.
 ///
@@ -39,14 +39,15 @@ record SandboxLauncher(
   /// that no other user or build can inspect its processes.
   private static final int UID_POOL_SIZE = 10_000;
 
-  /// UIDs stay below 2^31, because some programs treat larger ones as negative.
+  /// The upper limit for a build's random UID. It is below 2^31, because some programs treat larger
+  /// UIDs as negative.
   private static final long MAX_UID = 2_000_000_000;
 
   private static final long CAP_KILL = 1 << 5;
 
-  /// A shell snippet that makes the stdin, stdout and stderr pipes readable and writable by all
-  /// users. Root owns the pipes, so an unprivileged build could otherwise not open `/dev/stdout`.
-  /// This is safe, because unrelated users have no path through which to open the pipes.
+  /// A shell snippet that lets an unprivileged build open `/dev/stdin`, `/dev/stdout` and
+  /// `/dev/stderr`. These pipes belong to root, so the snippet grants access to all users. Other
+  /// users still cannot open the pipes, because they cannot access this process's `/proc/PID/fd`.
   private static final String SHARE_PIPES_SCRIPT =
       "for pipe in /proc/self/fd/[012]; do [ ! -p $pipe ] || chmod a+rw $pipe || :; done\n";
 
@@ -55,16 +56,16 @@ record SandboxLauncher(
   /// user.
   private static final Path STAGING_DIRECTORY = Path.of("/tmp");
 
-  /// Returns true if this process is root and can switch to another user. Returns false for root in
-  /// a user namespace that has too few UIDs to switch to.
-  static boolean isRoot() {
+  /// Returns true if this process is root and can run builds as other users. Being root is not
+  /// enough, because a container may provide too few UIDs.
+  static boolean canSwitchUser() {
     return Uncheck.get(() ->
         Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
             && readIdLimit() > 2 * UID_POOL_SIZE);
   }
 
-  /// Returns true if asaman would be unable to kill a build. This happens when root lacks CAP_KILL,
-  /// because root runs builds as another user.
+  /// Returns true if asaman lacks permission to kill its builds. When asaman runs as root, builds
+  /// run as another user, and killing them requires the CAP_KILL capability.
   boolean cannotKillBuilds() {
     try (Stream<String> statusLines =
         Files.lines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
@@ -96,7 +97,8 @@ record SandboxLauncher(
         .orElse(0);
   }
 
-  /// Returns a random UID close to the maximum, where no user account is expected.
+  /// Returns a random UID from the top of the allowed range. Such a high UID is unlikely to belong
+  /// to a real user.
   static long randomUnusedUid() throws IOException {
     return readIdLimit() - 2 - ThreadLocalRandom.current().nextInt(UID_POOL_SIZE);
   }
@@ -126,7 +128,7 @@ record SandboxLauncher(
         Files.write(folder.resolve("system-calls"), SeccompFilter.compileForSandbox());
     List<String> command = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
     command.addAll(limits.prlimitPrefix());
-    command.addAll(new SimulatedMachine(spec.properties()).commandPrefix());
+    command.addAll(new SandboxSystemInfoFaker(spec.properties()).commandPrefix());
     if (!startedAsRoot || !sandbox.hasNamespaces()) {
       List<String> sandboxCommand =
           sandbox.commandLine(mounts, spec, scratch, UnaryOperator.identity());
@@ -183,11 +185,12 @@ record SandboxLauncher(
 
   /// Returns a path at which any user can access `source`.
   ///
-  /// If `source` is in a private directory such as `/root`, or in `/tmp`, it needs a bind mount.
-  /// This method then records the mount in `stagedPaths`, and returns the mounted path.
+  /// For a file in a private directory such as `/root`, adds a bind mount to `stagedPaths` and
+  /// returns the path inside that mount. These mounts hide the real `/tmp`, so a file in `/tmp`
+  /// needs a mount too.
   private static Path toAccessiblePath(
       Path source, Map<Path, Path> stagedPaths, Map<Path, Boolean> traversableCache) {
-    Path realPath = RealPath.of(source);
+    Path realPath = PathCanonicalizer.of(source);
     for (Path folder = realPath.getParent(); folder != null; folder = folder.getParent()) {
       if (folder.equals(STAGING_DIRECTORY)
           || !traversableCache.computeIfAbsent(folder, SandboxLauncher::isWorldTraversable)) {
@@ -228,8 +231,8 @@ record SandboxLauncher(
               + " none rbind 0 0\n");
     });
     Files.writeString(fstab, fstabEntries);
-    // Prefer `mount --move`, although some containers forbid it. The fallback, `--rbind`, doubles
-    // the mount table, which slows bubblewrap down.
+    // Try `mount --move` first, because `--rbind` duplicates every mount and so slows bubblewrap
+    // down. Fall back to `--rbind` in containers that forbid moving mounts.
     return "S="
         + UnshareSandbox.quote(scratch.toString())
         + "\nmount -n -t tmpfs -o mode=0755 tmpfs \"$S\"\ncd \"$S\"\n"

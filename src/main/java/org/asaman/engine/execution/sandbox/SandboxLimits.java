@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.process.HardResourceLimit;
+import org.asaman.engine.host.process.ProcessHardResourceLimit;
 
 /// The resource limits of a sandbox.
 ///
@@ -24,8 +24,8 @@ record SandboxLimits(
   private static final Pattern RSS_PATTERN =
       Pattern.compile("(?m)^(?:RssAnon|RssShmem|VmSwap):\\s*(\\d+)");
 
-  /// Matches the proportional set size in `/proc/PID/smaps_rollup`, which divides each shared page
-  /// among the processes that use it. It is slower for the kernel to compute than the RSS.
+  /// Matches a process's proportional set size (PSS) in `/proc/PID/smaps_rollup`. Unlike RSS, PSS
+  /// does not count shared memory twice when summed over processes, but it is slower to read.
   private static final Pattern PSS_PATTERN =
       Pattern.compile("(?m)^(?:Pss_Anon|Pss_Shmem|SwapPss):\\s*(\\d+)");
 
@@ -35,9 +35,9 @@ record SandboxLimits(
     OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     long memoryBytes = Math.max(4L << 30, system.getTotalMemorySize());
     return new SandboxLimits(
-        HardResourceLimit.ADDRESS_SPACE.clamp(memoryBytes),
-        HardResourceLimit.FILE_SIZE.clamp(4L << 30),
-        (int) HardResourceLimit.PROCESSES.clamp(4096),
+        ProcessHardResourceLimit.ADDRESS_SPACE.clamp(memoryBytes),
+        ProcessHardResourceLimit.FILE_SIZE.clamp(4L << 30),
+        (int) ProcessHardResourceLimit.PROCESSES.clamp(4096),
         4L << 30,
         1L << 30);
   }
@@ -59,9 +59,10 @@ record SandboxLimits(
     return List.of("prlimit", "--as=" + memoryBytes, "--fsize=" + fileBytes, "--core=0", "--");
   }
 
-  /// Returns a command prefix that limits the number of processes, with `ulimit -u` (`-p` in some
-  /// shells). The prefix must run inside the sandbox, so that the kernel counts only the sandbox's
-  /// processes.
+  /// Returns a command prefix that limits the number of processes with `ulimit`. Run it inside the
+  /// sandbox, so that the user's other processes do not count toward the limit.
+  ///
+  /// The option is `-u` in bash, but `-p` in dash.
   List<String> ulimitPrefix() {
     String script = "{ ulimit -u $0 2> /dev/null || ulimit -p $0; } && exec \"$@\"";
     return List.of("sh", "-c", script, Integer.toString(maxProcesses));

@@ -28,8 +28,8 @@ import org.asaman.formats.digest.Digest;
 ///
 /// Both are streamed through pipes, so that a build needs no write access to any host file.
 final class SandboxOutputReader {
-  /// The limits for reading the tar archive of output files. The size is unlimited here, because
-  /// [SizeLimitedStream] already limits it.
+  /// Limits the tar archive of build outputs to 4096 entries and a compression ratio of 1000. Its
+  /// size in bytes is limited separately, by [SizeLimitedStream].
   private static final ArchiveLimits ARCHIVE_LIMITS = new ArchiveLimits(Long.MAX_VALUE, 4096, 1000);
 
   private static final long MAX_BATCHED_LOG_BYTES = 1 << 20;
@@ -43,9 +43,10 @@ final class SandboxOutputReader {
   private final FutureTask<Long> logTask;
   private final FutureTask<List<OutputFile>> outputsTask;
 
-  /// Starts reading the log and the archive on background threads.
+  /// Starts background threads that read a sandboxed build's log and output files.
   ///
-  /// @param outputDirectory the prefix for the paths of the output files
+  /// @param archive a tar stream of the output files
+  /// @param outputDirectory the folder name to prepend to each output file's name
   SandboxOutputReader(
       Process process,
       InputStream log,

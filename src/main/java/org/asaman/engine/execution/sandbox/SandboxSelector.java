@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -23,8 +23,8 @@ import org.asaman.formats.problem.Problem;
 
 /// Finds the strongest sandbox that works on this machine, by launching each candidate in turn.
 ///
-/// @param isSystemTrusted false if builds run in an untrusted root file system, whose programs must
-///   not be used to set up the sandbox
+/// @param isSystemTrusted true if the build's root file system is trusted. Only then may programs
+///   from that file system be used to set up the sandbox
 record SandboxSelector(
     CacheStore store,
     SandboxSystemMounts systemMounts,
@@ -46,10 +46,11 @@ record SandboxSelector(
     return selectSandbox(kind, UnaryOperator.identity());
   }
 
-  /// Returns a launcher for the first sandbox that works, and throws if none does.
+  /// Tries each sandbox that the `--sandbox` option allows, and returns a launcher for the first
+  /// one that works. Throws if none works.
   ///
-  /// @param adapter reconfigures each candidate sandbox before it is tested
-  SandboxLauncher selectSandbox(SandboxKind kind, UnaryOperator<Sandbox> adapter) {
+  /// @param customizer adjusts a sandbox's configuration before the sandbox is tried
+  SandboxLauncher selectSandbox(SandboxKind kind, UnaryOperator<Sandbox> customizer) {
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
@@ -58,7 +59,7 @@ record SandboxSelector(
     }
     List<Sandbox> candidates =
         kind.candidates(environment, limits, store.createTempFolder("sandbox")).stream()
-            .map(adapter)
+            .map(customizer)
             .filter(candidate -> isSystemTrusted || !candidate.trustsSystem())
             .toList();
     if (candidates.isEmpty() && !isSystemTrusted) {
@@ -70,7 +71,7 @@ record SandboxSelector(
     for (Sandbox candidate : candidates) {
       candidate.prepare();
       SandboxLauncher launcher =
-          new SandboxLauncher(systemMounts, candidate, limits, SandboxLauncher.isRoot());
+          new SandboxLauncher(systemMounts, candidate, limits, SandboxLauncher.canSwitchUser());
       Optional<String> failure = findLaunchFailure(launcher);
       if (failure.isEmpty()) {
         return launcher;
@@ -104,7 +105,7 @@ record SandboxSelector(
     throw new AsamanException(
         new Problem.SandboxUnavailable(
             "no sandbox works here (" + String.join("; ", failures) + ")",
-            new SandboxDiagnostics(Path.of("/"), environment).suggestFix(),
+            new SandboxSetupAdvisor(Path.of("/"), environment).suggestFix(),
             isSystemTrusted));
   }
 
@@ -139,12 +140,12 @@ record SandboxSelector(
                   buildDirectory == null
                       ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
                       : ": > file && chmod +x file"),
-              ExecutionProperties.DEFAULT);
+              SandboxExecutionSettings.DEFAULT);
       ChildProcess.ProcessResult result =
           launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
-      // Build tools are executed from the cache, so fail if it is mounted noexec. Do not fail yet
-      // if bubblewrap or unshare did not work. The next sandbox to try, Landlock, copies the tools
-      // out of the cache.
+      // This sandbox runs build tools directly from the cache, so the cache must not be mounted
+      // noexec. Skip the check if bubblewrap or unshare just failed. asaman then falls back to
+      // Landlock, which works with a noexec cache.
       if (buildDirectory == null
           && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
         NoexecMountCheck.requireExecAllowed(

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 
 /// Describes a command to run in a sandbox. The command sees only system directories such as
 /// `/usr`, and the bind mounts listed here.
@@ -22,7 +22,7 @@ record SandboxSpec(
     SortedMap<String, String> environment,
     List<String> arguments,
     String outputDirectory,
-    ExecutionProperties properties) {
+    SandboxExecutionSettings properties) {
 
   /// Mounts the host file or directory `source` read-only at `target` in the sandbox.
   record BindMount(Path source, String target) {}
@@ -32,7 +32,7 @@ record SandboxSpec(
       String workingDirectory,
       SortedMap<String, String> environment,
       List<String> arguments,
-      ExecutionProperties properties) {
+      SandboxExecutionSettings properties) {
     return new SandboxSpec(
         workingDirectory, List.of(), List.of(), environment, arguments, "", properties);
   }

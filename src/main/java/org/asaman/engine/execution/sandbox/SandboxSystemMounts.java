@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
 /// The read-only mounts that provide the operating system inside a sandbox.
 ///
@@ -118,9 +118,10 @@ record SandboxSystemMounts(
         LibfaketimeLocator.findInRootfs(rootfs));
   }
 
-  /// Copies the `/etc` of a root file system, but leaves files such as `passwd` empty. asaman later
-  /// mounts its own versions over them. The empty files must be created now, because `/etc` is
-  /// read-only by then.
+  /// Copies the `/etc` of a root file system, with empty placeholders for files such as `passwd`.
+  ///
+  /// asaman later mounts its own files over the placeholders. A mount needs an existing target
+  /// file, and none can be created once `/etc` is mounted read-only.
   private static void copyEtc(Path source, Path target) throws IOException {
     if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
       try (Stream<Path> files = Files.walk(source)) {
@@ -169,7 +170,7 @@ record SandboxSystemMounts(
   /// Lists the entries of `folder` that match `glob`, or nothing if the folder does not exist.
   static Stream<Path> listMatching(Path folder, String glob) {
     try {
-      return FolderListing.glob(folder, glob).stream();
+      return DirectoryLister.glob(folder, glob).stream();
     } catch (NoSuchFileException | NotDirectoryException _) {
       return Stream.empty();
     } catch (IOException e) {
@@ -190,7 +191,7 @@ record SandboxSystemMounts(
       sandboxBinds.addAll(networkBinds);
     }
     sandboxBinds.addAll(
-        new SimulatedMachine(spec.properties()).writeSystemFiles(scratch, libfaketime));
+        new SandboxSystemInfoFaker(spec.properties()).writeSystemFiles(scratch, libfaketime));
     sandboxBinds.addAll(spec.systemBinds());
     return new SandboxSystemMounts(sandboxBinds, List.of(), symlinks, libfaketime);
   }

@@ -70,8 +70,8 @@ final class SeccompFilter {
   private static final int AF_VSOCK = 40;
   private static final int CLONE_NEWUSER = 0x10000000;
 
-  /// The prctl option that kills the sandbox when asaman dies. The filter blocks this option, so
-  /// that a build cannot turn it off.
+  /// The `prctl` option that sets the signal a process gets when its parent dies. Builds may not
+  /// use this option, because they could clear the signal and outlive asaman.
   private static final int PR_SET_PDEATHSIG = 1;
 
   // Field offsets in the kernel's `struct seccomp_data`.

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -25,7 +25,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// untrusted, so they run in a sandbox.
 ///
 /// @param context the system to inspect: the host or a separate root file system
-public record SystemLibraryInspector(ProcessExecutionContext context) {
+public record SystemLibraryInspector(ProgramRunner context) {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
   private static final long MAX_LIBRARY_BYTES = 512L << 20;
   private static final long MAX_TEXT_BYTES = 1L << 20;
@@ -86,8 +86,8 @@ public record SystemLibraryInspector(ProcessExecutionContext context) {
     return context.toHostPath(Path.of(path));
   }
 
-  /// Resolves the symlinks in a host library's path. A path in a separate root file system is
-  /// returned unchanged, because [#toHostPath] has already resolved it.
+  /// Resolves the symlinks in a library's path. Does nothing for builds in a container, whose
+  /// library paths are already resolved.
   private Path resolveSymlinks(Path file) {
     // toRealPath fails for a missing file, so keep the original path in that case.
     return context.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -23,8 +23,9 @@ import org.asaman.engine.host.process.OperatingSystem;
 /// @param fingerprint text that lists the versions of the compilers, linker, libc, JDKs and `-dev`
 ///   packages
 public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
-  /// The empty toolchain, for builds in a separate root file system. Their compilers need no
-  /// fingerprint, because the cache key already covers that whole file system.
+  /// The value for builds that use their own root file system instead of the host's compilers. The
+  /// fingerprint is empty, because the build's cache key already includes a hash of that file
+  /// system.
   public static final SystemToolchain NONE = new SystemToolchain(Optional.empty(), "");
 
   /// Tools are started through `env`, so that they are looked up on the child process's PATH. Java
@@ -88,18 +89,17 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               PACKAGE_LIST_COMMANDS.stream())
           .toList();
 
-  /// Labels for the output of two commands in the toolchain's fingerprint. All other commands are
-  /// labeled with their program name, as in `cc: ...`.
+  /// The toolchain's fingerprint has lines such as `cc: VERSION`, labeled with the program that
+  /// printed them. This map gives more meaningful labels to the commands that run `getconf` and
+  /// `sh`.
   private static final Map<List<String>, String> FINGERPRINT_LABELS =
       Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-  /// Detects the host's toolchain. Rust is looked up on the PATH of `environment`, and other tools
-  /// on [#SYSTEM_PATH].
-  ///
-  /// @param cache holds the results of earlier probes
-  public static SystemToolchain detect(Map<String, String> environment, HostFileCache cache) {
+  /// Detects the compilers installed on this machine, or returns the cached result. Searches the
+  /// user's PATH for Rust, but only the system directories for other tools.
+  public static SystemToolchain detect(Map<String, String> environment, FileDependentResultCache cache) {
     if (OperatingSystem.isWindows()) {
       return NONE; // asaman does not compile native code on Windows.
     }
@@ -117,7 +117,7 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               String binDirectory = sysroot.isEmpty() ? "" : sysroot + "/bin";
               // Do not cache a failure of rustc, which may be transient.
               boolean rustcFailed = rustc.isPresent() && sysroot.isEmpty();
-              return new HostFileCache.ProgramOutput(
+              return new FileDependentResultCache.ProgramOutput(
                   String.join("\0", sysroot, binDirectory, toolchain.fingerprint),
                   rustcFailed
                       ? Optional.empty()

@@ -12,16 +12,16 @@ import org.asaman.formats.requirements.ShellTokenizer;
 
 /// A sandbox that uses `unshare` and `mount` from util-linux, which every Linux system has.
 ///
-/// A setup shell starts in new namespaces, creates the mounts, calls `pivot_root` and runs the
-/// build. The shell stays alive as PID 1, out of the build's reach. When it exits, the kernel kills
-/// all remaining processes.
+/// A shell script starts in new namespaces, creates the mounts, calls `pivot_root` and runs the
+/// build. The script keeps running as PID 1, and the build cannot tamper with it. When the script
+/// exits, the kernel kills all remaining processes.
 ///
-/// @param trustsSystem false if the build's root file system is untrusted. The setup shell then
-///   uses only the host's programs.
+/// @param trustsSystem true if the script may run programs from the build's root file system; false
+///   to run only the host's programs
 record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean trustsSystem)
     implements Sandbox {
-  /// The mount point for the build's root directory. `/dev/pts` was chosen only because mounting
-  /// over it hides no other mounts below it.
+  /// The mount point for the build's root directory. The choice has nothing to do with terminals:
+  /// `/dev/pts` is just a directory that contains no other mount points.
   private static final String CHROOT_DIRECTORY = "/dev/pts";
 
   @Override
@@ -83,10 +83,10 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
         + "\n";
   }
 
-  /// Returns a shell script that mounts the host's system directories. The sandbox setup can then
-  /// use the host's programs instead of those in the build's untrusted root file system.
+  /// Returns a shell script that mounts the host's system directories. Later setup steps need
+  /// trusted programs, so they must not run any from the build's root file system.
   ///
-  /// The script also sets the variable `$R` to the directory that will be the build's `/`.
+  /// After the script, `$R` is the directory that will become the build's `/`.
   private static String outerRootScript(UnaryOperator<Path> toAccessiblePath) {
     return "mount -t tmpfs -o mode=0755 tmpfs \"$R\"\n"
         + systemMountsScript(SandboxSystemMounts.forHost(List.of()), toAccessiblePath)
@@ -155,17 +155,17 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
         .formatted(limits.sharedMemoryBytes(), limits.totalFileBytes());
   }
 
-  /// Returns the script for the last steps of the sandbox setup.
+  /// Returns the shell script that finishes the sandbox setup.
   ///
-  /// First, it sets the host name through `/proc`. That requires real root, so it falls back to the
-  /// `hostname` command.
+  /// The script first sets the host name. Only the host's root user can do that through `/proc`, so
+  /// the `hostname` command is the fallback.
   ///
-  /// Next, it unmounts the host's file system and prepares a chroot. Linux forbids new user
-  /// namespaces inside a chroot, so the build cannot use one to gain mount or network privileges.
+  /// It then unmounts the host's file system and prepares a chroot. Inside a chroot, the build
+  /// cannot create a user namespace, which would give it mount and network privileges.
   ///
-  /// Finally, it remounts everything read-only, except `/tmp` and the mounts under `/dev`. Each
-  /// remount keeps the existing options, because dropping them requires privileges. A failed
-  /// remount is fatal, unless that mount is hidden beneath another one.
+  /// Finally, it remounts everything read-only, except `/tmp` and `/dev/*`. Other mount options are
+  /// kept, because removing them requires privileges. The script fails if any mount that is still
+  /// accessible cannot be remounted.
   private String pivotRootScript() {
     return """
     (echo "$N" > /proc/sys/kernel/hostname) 2>/dev/null || hostname "$N"

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.CacheUsageTracker.EntryAttributes;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
 /// Measures the cache, evicts its least recently used entries, and removes corrupt ones. Other
 /// processes may use the cache meanwhile: entries that they are using are not evicted.
@@ -39,9 +39,10 @@ public final class CacheCleaner {
   /// During this time they also do not count toward the cache's size limit.
   private static final Duration BACKUP_LIFETIME = Duration.ofDays(30);
 
-  /// Maps each top-level folder of the cache to the depth at which its entries lie. For example,
-  /// the depth is 2 for `cas/ab/HASH`. The `uv` folder is never cleaned, because it is small and uv
-  /// manages it.
+  /// The cache folders to clean, each with the nesting depth of its entries. For example, `cas` has
+  /// depth 2, because its entries are at `cas/ab/HASH`.
+  ///
+  /// The `uv` folder is not listed, because it is small and uv manages it.
   private static final Map<String, Integer> ENTRY_DEPTH_BY_SECTION = new LinkedHashMap<>();
 
   static {
@@ -58,17 +59,17 @@ public final class CacheCleaner {
   private final Path limitFile;
   private final PerRunTempDirectory tempDirectory;
   private final CacheUsageTracker usageTracker;
-  private final boolean idle;
+  private final boolean currentRunFinished;
 
-  /// @param idle true if this process is done with the cache, so that even the entries it used may
-  ///   be evicted
+  /// @param currentRunFinished true if this process no longer needs the cache. The cleaner may then
+  ///   also evict the entries that this process used
   CacheCleaner(
-      Path root, PerRunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean idle) {
+      Path root, PerRunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean currentRunFinished) {
     this.root = root;
     this.limitFile = root.resolve("limit");
     this.tempDirectory = tempDirectory;
     this.usageTracker = usageTracker;
-    this.idle = idle;
+    this.currentRunFinished = currentRunFinished;
   }
 
   /// A number of cache entries and their total disk usage. A cached folder counts as one entry.
@@ -141,9 +142,7 @@ public final class CacheCleaner {
   }
 
   /// Removes the least recently used entries until the cache meets both the age and the size limit.
-  ///
-  /// @param backupCutoff the cache also holds backups of user files; those newer than this time are
-  ///   exempt from both limits
+  /// Keeps asaman's backups of user files if they are newer than `backupCutoff`.
   private Size prune(Duration maxAge, long maxBytes, Instant backupCutoff) throws IOException {
     Instant ageCutoff = Instant.now().minus(maxAge);
     List<CacheEntry> entries = listOldestFirst(backupCutoff);
@@ -215,10 +214,10 @@ public final class CacheCleaner {
     }
   }
 
-  /// Returns a time shortly before the oldest running asaman process started. Entries used since
-  /// then may still be needed, and must not be evicted.
+  /// Returns the start time of the oldest running asaman process, minus a safety margin. Cache
+  /// entries used after that time may still be in use, and must not be evicted.
   private Instant inUseCutoff() throws IOException {
-    Optional<Instant> oldestRunStart = tempDirectory.oldestRunStart(idle);
+    Optional<Instant> oldestRunStart = tempDirectory.oldestRunStart(currentRunFinished);
     if (oldestRunStart.isEmpty()) {
       return Instant.MAX;
     }
@@ -278,7 +277,7 @@ public final class CacheCleaner {
 
   private static void collectEntries(Path folder, int depth, List<CacheEntry> entries)
       throws IOException {
-    for (Path child : FolderListing.globUntracked(folder, "*")) {
+    for (Path child : DirectoryLister.globUntracked(folder, "*")) {
       try {
         if (depth > 1) {
           collectEntries(child, depth - 1, entries);
@@ -296,7 +295,7 @@ public final class CacheCleaner {
 
   private static long folderBytes(Path folder) throws IOException {
     long size = 0;
-    for (Path child : FolderListing.globUntracked(folder, "*")) {
+    for (Path child : DirectoryLister.globUntracked(folder, "*")) {
       if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
         size += folderBytes(child);
       } else {

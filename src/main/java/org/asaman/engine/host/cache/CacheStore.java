@@ -22,7 +22,7 @@ import java.util.concurrent.CancellationException;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileStat;
-import org.asaman.engine.host.files.WindowsFileRetry;
+import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -240,8 +240,8 @@ public final class CacheStore implements AutoCloseable {
       } catch (FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException | UnsupportedOperationException _) {
-        // Hard-linking failed, so copy the file. The file system may not support links, or `source`
-        // may have reached the link limit or just been replaced.
+        // Fall back to copying. Hard-linking fails if the file system does not support it, if the
+        // file has too many links, or if the file was just replaced.
       }
     }
     Files.copy(source, target);
@@ -305,12 +305,12 @@ public final class CacheStore implements AutoCloseable {
     return ExceptionTranslator.tryRead(() -> usageTracker.markUsed(folder)).map(_ -> folder);
   }
 
-  /// Moves a finished temporary folder to `section/name`, and returns that path. If another process
-  /// has already stored the folder, its copy is kept.
+  /// Moves a temporary folder into the cache at `section/name`, and returns the new path. If
+  /// another process has already put a folder there, keeps the existing folder.
   public Path commitFolder(Path source, String section, String name) throws IOException {
     Path target = root.resolve(section).resolve(name);
     try {
-      WindowsFileRetry.move(source, target);
+      WindowsFileOperationRetrier.move(source, target);
     } catch (FileSystemException e) {
       if (!Files.isDirectory(target)) {
         throw e;
@@ -348,14 +348,14 @@ public final class CacheStore implements AutoCloseable {
     return findText(key).flatMap(Digest::tryParse);
   }
 
-  /// Records a blob's size under its SHA-256, so that [#findBySha256] can find the blob. A normal
-  /// lookup needs both hash and size, but for a download often only the hash is known.
+  /// Lets [#findBySha256] find this blob by its SHA-256 alone. Other lookups also need the blob's
+  /// size, which is often unknown before a file is downloaded.
   public void indexBySha256(Digest digest) {
     putValue(sha256IndexKey(digest.hash()), digest);
   }
 
-  /// Returns the digest of the blob with this hash, if it was passed to [#indexBySha256] and is
-  /// still cached.
+  /// Looks up a cached blob by its SHA-256, and returns its digest (hash and size). Finds only
+  /// blobs that were registered with [#indexBySha256].
   public Optional<Digest> findBySha256(String sha256) {
     return findDigest(sha256IndexKey(sha256))
         .filter(digest -> digest.hash().equals(sha256))
@@ -399,7 +399,7 @@ public final class CacheStore implements AutoCloseable {
   /// Returns a cleaner for this cache. The cleaner may evict entries that this instance has used,
   /// so do not run it during a build.
   public CacheCleaner cleaner() {
-    return new CacheCleaner(root, tempDirectory, usageTracker, /* idle= */ true);
+    return new CacheCleaner(root, tempDirectory, usageTracker, /* currentRunFinished= */ true);
   }
 
   /// Evicts the least recently used entries if the cache exceeds its size limit. Keeps everything
@@ -410,8 +410,8 @@ public final class CacheStore implements AutoCloseable {
 
   /// Prunes the cache to its size limit, at most once a day.
   ///
-  /// @param idle true if this process is done with the cache, so that even the entries it used may
-  ///   be evicted
+  /// @param idle true if this process has finished using the cache. If false, the entries that it
+  ///   has used are kept
   void enforceSizeLimit(boolean idle) {
     try {
       new CacheCleaner(root, tempDirectory, usageTracker, idle).enforceSizeLimit();
@@ -420,9 +420,11 @@ public final class CacheStore implements AutoCloseable {
     }
   }
 
-  /// Allows the entries that this instance has used so far to be evicted. They are normally
-  /// protected until [#close], so a long-running server could otherwise never free space. Entries
-  /// used by other open instances stay protected.
+  /// Makes the entries that this instance has used so far evictable, unless another open instance
+  /// uses them too.
+  ///
+  /// Used entries are normally protected from eviction until [#close]. A long-running server must
+  /// call this method, or it could never free space.
   public void releaseUsedEntries() {
     // If this fails, the entries just stay in the cache for longer, so ignore errors.
     ExceptionTranslator.runQuietly(tempDirectory::resetStartTime);
@@ -444,14 +446,14 @@ public final class CacheStore implements AutoCloseable {
 
   private static void move(Path source, Path target) throws IOException {
     try {
-      WindowsFileRetry.move(source, target);
+      WindowsFileOperationRetrier.move(source, target);
     } catch (NoSuchFileException _) {
       Path folder = target.getParent();
       if (folder != null) {
         // This also succeeds if another process has just created the folder.
         Files.createDirectories(folder);
       }
-      WindowsFileRetry.move(source, target);
+      WindowsFileOperationRetrier.move(source, target);
     }
   }
 

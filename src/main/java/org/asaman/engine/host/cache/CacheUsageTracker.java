@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.apache.commons.io.function.IORunnable;
-import org.asaman.engine.host.files.FileLocks;
+import org.asaman.engine.host.files.PollingFileLocker;
 
 /// Records when each cache entry was last used, for LRU eviction.
 ///
@@ -92,7 +92,7 @@ record CacheUsageTracker(Path lockFile) {
 
   private static FileLock acquireLock(FileChannel channel) throws IOException {
     try {
-      return FileLocks.acquire(channel);
+      return PollingFileLocker.acquire(channel);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException("interrupted while another process cleans the cache");

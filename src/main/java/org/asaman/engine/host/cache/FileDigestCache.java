@@ -12,11 +12,11 @@ import java.util.Set;
 import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 
-/// Avoids rehashing unchanged files, as git's index does. A file is hashed again only if its size,
-/// mtime or ctime has changed.
+/// Caches the digests of files. A file is hashed again only if its size, mtime or ctime has
+/// changed.
 ///
-/// Digests are keyed by inode, so all hard links to a file share one entry. When a new link changes
-/// the file's ctime, only that entry needs an update.
+/// The cache is keyed by inode, so all hard links to a file share one entry. Creating a hard link
+/// changes the ctime, which would otherwise invalidate a separate entry for every link.
 public final class FileDigestCache {
   /// When there are more entries than this, [#save] drops those that the current run has not used.
   private static final int MAX_ENTRIES = 100_000;
@@ -33,8 +33,8 @@ public final class FileDigestCache {
 
   private record Entry(long mtime, long ctime, Digest digest) {}
 
-  /// Opens the digest cache with the given name. Digests are stored by inode, so folders that share
-  /// hard-linked files should use the same cache name.
+  /// Opens the digest cache with the given name. Use the same name for folders that share
+  /// hard-linked files, so that each file is hashed only once.
   public FileDigestCache(CacheStore store, String name) {
     this.store = store;
     this.key = Digest.ofLines("file digests 1", name);

@@ -26,13 +26,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
-/// The temporary folder of one asaman run. The run holds a lock on `<folder>.lock`. If a later run
-/// finds that file unlocked, the owner was killed and the folder can be deleted.
+/// The temporary folder of one asaman run. The run holds a file lock on `<folder>.lock`. A folder
+/// whose file is unlocked was left by a killed run, so later runs delete it.
 ///
-/// A process must never open its own lock files a second time: on POSIX, closing any descriptor of
-/// a file releases the lock. `OWN_LOCK_NAMES` lists the files to avoid.
+/// Never open a `.lock` file that this process has already locked. On POSIX, closing the second
+/// descriptor would release the lock.
 final class PerRunTempDirectory implements AutoCloseable {
   private static final String LOCK_SUFFIX = ".lock";
   private static final String HOST_SUFFIX = readHostSuffix();
@@ -78,7 +78,7 @@ final class PerRunTempDirectory implements AutoCloseable {
   /// be deleted is skipped.
   private static void deleteAbandoned(Path parent) throws IOException {
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
-    for (Path lockFile : FolderListing.globUntracked(parent, "*" + LOCK_SUFFIX)) {
+    for (Path lockFile : DirectoryLister.globUntracked(parent, "*" + LOCK_SUFFIX)) {
       String name = String.valueOf(lockFile.getFileName());
       boolean isFromOtherHost = name.contains("@") && !name.endsWith(HOST_SUFFIX + LOCK_SUFFIX);
       if (!OWN_LOCK_NAMES.contains(name)
@@ -90,11 +90,10 @@ final class PerRunTempDirectory implements AutoCloseable {
     }
   }
 
-  /// Returns the suffix `@HOSTNAME` for lock file names, or an empty string if the host name is
-  /// unknown.
+  /// Returns `@HOSTNAME`, or an empty string if the host name is unknown.
   ///
-  /// On a network file system, a file that another machine has locked may appear unlocked. The
-  /// suffix lets cleanup skip other machines' recent files, which may still be in use.
+  /// This suffix shows which machine created a temporary folder. Cleanup keeps other machines'
+  /// recent folders, because file locks are unreliable on network file systems.
   private static String readHostSuffix() {
     return ExceptionTranslator.tryRead(
             () -> "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip())
@@ -119,7 +118,7 @@ final class PerRunTempDirectory implements AutoCloseable {
   Optional<Instant> oldestRunStart(boolean excludeSelf) throws IOException {
     List<Instant> startTimes = new ArrayList<>();
     for (Path lockFile :
-        FolderListing.globUntracked(lockFile(folder).resolveSibling("."), "*" + LOCK_SUFFIX)) {
+        DirectoryLister.globUntracked(lockFile(folder).resolveSibling("."), "*" + LOCK_SUFFIX)) {
       try {
         if (!excludeSelf || !lockFile.getFileName().equals(lockFile(folder).getFileName())) {
           startTimes.add(Files.getLastModifiedTime(lockFile).toInstant());
@@ -131,9 +130,10 @@ final class PerRunTempDirectory implements AutoCloseable {
     return startTimes.stream().min(Comparator.naturalOrder());
   }
 
-  /// Records the current time as this run's start time, by touching the run's `.lock` file. Cache
-  /// cleanup keeps the entries used since a run started, so this allows older entries to be
-  /// evicted.
+  /// Sets this run's start time to now, by touching its `.lock` file.
+  ///
+  /// Cache entries that were used after the start time are protected from eviction. Resetting the
+  /// time ends this protection for the entries used so far.
   void resetStartTime() throws IOException {
     int _ = lockChannel.write(ByteBuffer.wrap(new byte[1]), 0);
   }

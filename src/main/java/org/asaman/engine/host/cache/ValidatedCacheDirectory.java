@@ -15,14 +15,14 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 
-/// A cache directory that has been checked to be safe to use.
+/// A cache directory that has passed two safety checks.
 ///
-/// It contains asaman's `CACHEDIR.TAG`, so it is not an unrelated folder. Only the current user can
-/// write to it, because write access would allow forging build results.
+/// It contains asaman's `CACHEDIR.TAG`, so it really is an asaman cache. Only the current user can
+/// write to it, so other users cannot forge build results.
 ///
 /// @param root the cache directory, with symlinks resolved
-/// @param unsafeAncestor a parent folder whose permissions let other users replace the cache;
-///   checked only when the cache is first created
+/// @param unsafeAncestor a parent folder that other users can modify, to show in a warning. Always
+///   empty unless the cache was just created
 record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   /// The standard marker that tells backup tools to skip a directory. See
   /// <https://bford.info/cachedir/>.
@@ -110,10 +110,11 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
     }
   }
 
-  /// Returns true if an old version of asaman used this folder as its cache.
+  /// Returns true if an old version of asaman used this folder as its cache. There are two signs of
+  /// that:
   ///
-  /// Old versions created the subfolders `ac`, `cas` and `tmp` on demand, so some may be missing. A
-  /// `v2` subfolder also counts, because asaman creates it only inside an old cache.
+  /// - The folder has some of the old subfolders `ac`, `cas` and `tmp`.
+  /// - The folder has a cache in `v2`. asaman creates `v2` only when it finds an old cache.
   private static boolean isLegacyCache(Path root) throws IOException {
     Path tmp = root.resolve("tmp");
     return Stream.of("ac", "cas", "tmp").map(root::resolve).filter(Files::isDirectory).count() > 1

@@ -14,10 +14,10 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
     T run() throws InterruptedException;
   }
 
-  /// Runs `step`, and returns either its value or its error.
+  /// Runs `step`, and returns either its value or its error. Only [AsamanException] and
+  /// [OutOfMemoryError] are caught.
   ///
-  /// Only [AsamanException] and [OutOfMemoryError] are caught, and `listener` is then told that
-  /// `subject` failed. Bugs and interrupts propagate to the caller.
+  /// @param subject the name under which a failure is reported to the listener, such as `numpy 2.0`
   public static <T> ValueOrProblem<T> capture(
       String subject, ProgressListener listener, Step<T> step) throws InterruptedException {
     try {

@@ -105,7 +105,7 @@ public final class AtomicFile {
           new BufferedOutputStream(Files.newOutputStream(tempPath, CREATE_NEW, WRITE))) {
         writer.writeTo(out);
       }
-      WindowsFileRetry.move(tempPath, target);
+      WindowsFileOperationRetrier.move(tempPath, target);
     } finally {
       Files.deleteIfExists(tempPath);
     }
@@ -127,9 +127,9 @@ public final class AtomicFile {
                 tempFolder.newByteChannel(tempName, Set.of(CREATE_NEW, WRITE)))) {
           writer.writeTo(out);
         }
-        // Run chmod and chown only if no other user can access the temporary folder. Otherwise an
-        // attacker could replace the temporary file with a link to another file. This also skips
-        // file systems without permissions.
+        // Run chmod and chown only in a private folder. Elsewhere, an attacker could swap the
+        // temporary file for a link to another file. On a file system without permissions, no
+        // folder counts as private.
         if (FilePermissions.isPrivateFolder(
             tempFolder.getFileAttributeView(PosixFileAttributeView.class).readAttributes())) {
           attributeSetter.apply(attributeView(folder, name), attributeView(tempFolder, tempName));

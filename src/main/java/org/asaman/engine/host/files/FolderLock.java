@@ -51,7 +51,7 @@ public final class FolderLock implements AutoCloseable {
                 LinkOption.NOFOLLOW_LINKS);
         if (channel.tryLock() == null) {
           beforeWaiting.run();
-          var _ = FileLocks.acquire(channel);
+          var _ = PollingFileLocker.acquire(channel);
         }
         if (channel.size() == 0) {
           FolderLock lock = new FolderLock(lockFile, Optional.of(channel));
@@ -70,8 +70,8 @@ public final class FolderLock implements AutoCloseable {
 
   /// Releases the lock and deletes the lock file.
   ///
-  /// Waiting processes still have the deleted file open. One byte is written to mark it as
-  /// obsolete, so that they create a new lock file.
+  /// Processes that are waiting for the lock still have the deleted file open. This method writes
+  /// one byte to that file, which tells those processes to retry with a new lock file.
   @Override
   public void close() {
     boolean interrupted = Thread.interrupted();

@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
-/// Deletes folders recursively, and stays safe while another process modifies them.
+/// Deletes folders recursively. An attacker cannot redirect the deletion by replacing a folder with
+/// a symlink, because this class uses open directory handles and never follows symlinks.
 ///
-/// It uses open directory handles instead of paths, and never follows symlinks. So an attacker
-/// cannot redirect the deletion by replacing a folder with a symlink. A path is needed only to
-/// `chmod` an unreadable folder that the current user owns.
+/// An unreadable folder cannot be opened as a handle. If the current user owns such a folder, this
+/// class first calls `chmod` on its path.
 public final class RecursiveDeleter {
   private RecursiveDeleter() {}
 
@@ -56,8 +56,10 @@ public final class RecursiveDeleter {
     return ExceptionTranslator.tryRead(() -> Files.deleteIfExists(path)).isPresent();
   }
 
-  /// Deletes recursively on a file system without [SecureDirectoryStream], as on Windows. Each path
-  /// is first deleted non-recursively, so symlinks and junctions are removed instead of followed.
+  /// Deletes recursively on a file system without [SecureDirectoryStream], as on Windows.
+  ///
+  /// Tries a plain delete before descending into a path. If the path is a symlink or Windows
+  /// junction, that removes the link and leaves its target untouched.
   private static void deleteByPath(Path path) throws IOException {
     if (tryDelete(path)) {
       return;
@@ -66,11 +68,11 @@ public final class RecursiveDeleter {
       boolean _ = path.toFile().setWritable(true);
     }
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path entry : FolderListing.globUntracked(path, "*")) {
+      for (Path entry : DirectoryLister.globUntracked(path, "*")) {
         deleteByPath(entry);
       }
     }
-    WindowsFileRetry.delete(path);
+    WindowsFileOperationRetrier.delete(path);
   }
 
   /// Deletes everything inside `root`. Recursing into a very deep tree could exhaust the stack or

@@ -24,9 +24,8 @@ public final class UnixFileOwnership {
 
   private UnixFileOwnership() {}
 
-  /// Reads the asaman configuration next to `userPath`, such as `asaman.toml` next to
-  /// `requirements.txt`. Throws if another user could have put the configuration there, as in
-  /// `/tmp`.
+  /// Reads the asaman configuration for a file such as `requirements.txt`. Throws if another user
+  /// may have planted the configuration file, which is possible in shared folders such as `/tmp`.
   public static ProjectConfig readConfigBeside(Path userPath) {
     return ConfigReader.readForInput(userPath, configFile -> requireTrusted(configFile, userPath));
   }
@@ -37,8 +36,9 @@ public final class UnixFileOwnership {
     return ConfigReader.readFromFolder(folder, configFile -> requireTrusted(configFile, folder));
   }
 
-  /// Reads the settings for `asaman verify`, plus the accepted findings in `asaman-accepted.toml`.
-  /// Looks for both next to the given file.
+  /// Reads the settings for `asaman verify` from the folder that contains `userPath`. Also reads
+  /// `asaman-accepted.toml`, which lists the verification problems that the user has chosen to
+  /// ignore.
   public static ProjectConfig readVerifyConfig(Path userPath) {
     ProjectConfig config = readConfigBeside(userPath);
     Path file = AcceptedFindingsFile.pathFor(userPath);
@@ -49,15 +49,14 @@ public final class UnixFileOwnership {
         config.verify().withAcceptedFindings(AcceptedFindingsFile.read(file).findings()));
   }
 
-  /// Throws if another user may have planted `file`. For example, the user passes
-  /// `/tmp/requirements.txt`, and an attacker creates `/tmp/asaman.toml`. The trusted owners are
-  /// the current user, root and the owner of `userPath`.
+  /// Throws if another user may have planted `file`. The trusted owners are the current user, root
+  /// and the owner of `userPath`.
   ///
-  /// Only shared folders with the sticky bit, such as `/tmp`, are checked. Other folders are shared
-  /// on purpose, and an attacker there could replace `userPath` anyway.
+  /// Only shared folders with the sticky bit, such as `/tmp`, are checked. Without that bit, an
+  /// attacker with write access could replace the user's own files anyway.
   ///
-  /// @param file a file that asaman discovered automatically
-  /// @param userPath the path from the command line that led to `file`
+  /// @param file a file that asaman found by itself, such as `/tmp/asaman.toml`
+  /// @param userPath the path that the user passed, such as `/tmp/requirements.txt`
   public static void requireTrusted(Path file, Path userPath) {
     Path absoluteFile = file.toAbsolutePath().normalize();
     Path absoluteUserPath = userPath.toAbsolutePath().normalize();
@@ -72,8 +71,8 @@ public final class UnixFileOwnership {
       if (isSharedStickyFolder(absoluteFile.getParent())
           && !Files.isSymbolicLink(absoluteFile)
           && isWritableByOthers(absoluteFile)) {
-        // Reject a file that others can write to, even if its owner is trusted. An attacker could
-        // have hard-linked it into this folder, and a hard link keeps the original owner.
+        // In a shared folder such as /tmp, checking the owner is not enough. An attacker could take
+        // any writable file of a trusted user, hard-link it here, and overwrite its content.
         throw AsamanException.badFile(
             file,
             "other users can write to it and to its folder",
@@ -111,8 +110,8 @@ public final class UnixFileOwnership {
     return !supportsOwners(path) || owner(path).equals(FilePermissions.currentUser());
   }
 
-  /// Returns true if the current user or root owns the path. Root is identified as the owner of
-  /// `/`, because its UID differs in a user namespace.
+  /// Returns true if the current user or root owns the path. Inside a user namespace, root's UID
+  /// may not be 0, so the owner of `/` is taken to be root.
   public static boolean hasTrustedOwner(Path path) throws IOException {
     return isOwnedByCurrentUser(path)
         || owner(path).equals(owner(Objects.requireNonNull(path.toAbsolutePath().getRoot())));

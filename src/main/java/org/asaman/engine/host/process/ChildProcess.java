@@ -18,12 +18,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/// A subprocess to run to completion. `environment` replaces the inherited environment, and `input`
-/// is written to stdin.
+/// A subprocess to run to completion. On timeout or interrupt, the process and all its descendants
+/// are killed.
 ///
-/// The process is always started from a dedicated platform thread that lives as long as the
-/// process. On timeout, or if the calling thread is interrupted, the process and all its
-/// descendants are killed.
+/// A sandboxed process dies when the OS thread that started it exits. Each process therefore gets
+/// its own platform thread, which waits for it.
+///
+/// @param environment all variables of the process; none are inherited
+/// @param input the text to write to stdin
 public record ChildProcess(
     List<String> command,
     Map<String, String> environment,
@@ -47,7 +49,7 @@ public record ChildProcess(
   /// Returns a copy that runs under `prlimit`, with memory and file size limited to 4 GiB each. Use
   /// this for programs that read untrusted input.
   ///
-  /// No limits are added outside Linux, or if the executable exists only inside a container image.
+  /// The limits apply only on Linux, and only if the executable exists on the host.
   public ChildProcess withResourceLimits() {
     if (OperatingSystem.current() != OperatingSystem.LINUX
         || !ExecutableSearchPath.isExecutableFile(Path.of(command.getFirst()))) {
@@ -57,8 +59,8 @@ public record ChildProcess(
         new ArrayList<>(
             List.of(
                 "prlimit",
-                "--as=" + HardResourceLimit.ADDRESS_SPACE.clamp(RESOURCE_LIMIT_BYTES),
-                "--fsize=" + HardResourceLimit.FILE_SIZE.clamp(RESOURCE_LIMIT_BYTES),
+                "--as=" + ProcessHardResourceLimit.ADDRESS_SPACE.clamp(RESOURCE_LIMIT_BYTES),
+                "--fsize=" + ProcessHardResourceLimit.FILE_SIZE.clamp(RESOURCE_LIMIT_BYTES),
                 "--core=0",
                 "--"));
     limitedCommand.addAll(command);
@@ -210,22 +212,22 @@ public record ChildProcess(
     return new TimeoutException("no end within " + timeout.toSeconds() + " s");
   }
 
-  /// Kills a process and its descendants, and waits for the process to exit. Interrupts do not end
-  /// the wait.
+  /// Kills a process and its descendants, and waits uninterruptibly for the process to exit.
   ///
-  /// The descendants are killed first, and the parent gets a few seconds to exit by itself. If the
-  /// parent is a sandbox, its normal exit proves that nothing inside is still running.
+  /// Kills the descendants first, and gives `process` a few seconds to exit by itself. A sandbox
+  /// exits by itself only when everything inside it has stopped, so waiting ensures that nothing
+  /// survives.
   public static void killTree(Process process) {
     boolean interrupted = false;
     long deadline = System.nanoTime() + KILL_GRACE_PERIOD.toNanos();
     for (boolean isFirstPass = true; process.isAlive(); isFirstPass = false) {
       List<ProcessHandle> descendants = process.descendants().toList();
-      // Kill the deepest descendants first. In a chain of forking processes, this stops the newest
-      // one before it can fork again.
+      // Kill children before their parents. If each new process forks another one, this gives the
+      // newest process the least time to fork.
       for (ProcessHandle descendant : descendants.reversed()) {
         if (!descendant.destroyForcibly() && descendant.isAlive()) {
-          // This descendant belongs to another user, so we cannot kill it. Send SIGTERM to
-          // `process`, which then stops its own children.
+          // We may not kill this descendant, because it runs as another user. Send SIGTERM to the
+          // top-level process instead, so that it stops its children.
           process.toHandle().destroy();
         }
       }

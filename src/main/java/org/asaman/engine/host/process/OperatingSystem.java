@@ -65,7 +65,7 @@ public enum OperatingSystem {
                 || variables.containsKey(inheritedName.toUpperCase(Locale.ROOT)));
     builder.environment().putAll(variables);
     if (this == WINDOWS) {
-      // Otherwise a batch file, such as a pyenv shim, would run executables from the current
+      // Stop batch files, such as pyenv shims, from looking for executables in the current
       // directory.
       builder.environment().put("NoDefaultCurrentDirectoryInExePath", "1");
     }

@@ -24,10 +24,10 @@ public final class RequestResponseProcessPool {
   private final Semaphore permits;
   private final Deque<IdleWorker> idleWorkers = new ConcurrentLinkedDeque<>();
 
-  /// Describes how to start one worker process. asaman may also run a service for the worker, such
-  /// as a local HTTP proxy.
+  /// A worker process to start, with callbacks for a service that it depends on, such as a local
+  /// HTTP proxy.
   ///
-  /// @param program the process to start; its timeout applies to each request
+  /// @param program the worker's command. Its timeout applies to each request
   /// @param serviceFailure returns the service's error, if any
   /// @param stopService shuts down the service after the worker has stopped
   public record WorkerSpec(

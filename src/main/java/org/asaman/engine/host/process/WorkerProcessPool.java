@@ -23,8 +23,8 @@ public final class WorkerProcessPool {
 
   /// A worker that is waiting for its next task.
   ///
-  /// @param idleSinceNanos when this idle period began. It keeps the timeout of an earlier idle
-  ///   period from stopping the worker
+  /// @param idleSinceNanos when the worker became idle. The idle timer stops the worker only if
+  ///   this value is unchanged, which shows that no task ran in the meantime
   private record IdleWorker(Worker worker, long idleSinceNanos) {}
 
   private record Worker(Process process, ShutdownHook shutdownHook) {
@@ -59,8 +59,8 @@ public final class WorkerProcessPool {
           ChildProcess.runInBackground(() -> worker.run(task))
               .get(program.timeout().toNanos(), TimeUnit.NANOSECONDS);
       if (!done) {
-        // The worker may have died from Ctrl-C, which reaches it before this thread is interrupted.
-        // Wait for that interrupt, so that the user sees a cancellation instead of a failure.
+        // Ctrl-C kills the worker shortly before this thread is interrupted. Give the interrupt
+        // time to arrive, so that the user sees a cancellation instead of a failure.
         Thread.sleep(Duration.ofSeconds(1));
       }
       return done;

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.http.HttpProxySelector;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.PackageIndexSelector;
@@ -18,11 +18,11 @@ import org.asaman.formats.problem.MachineSetupException;
 
 /// Chooses the credentials for each HTTP request.
 ///
-/// An index or find-links URL that the user configured can have credentials in the URL, netrc,
-/// keyring or `uv auth login`. They are sent only to the same scheme, host and port.
+/// The credentials for a configured index or `--find-links` page come from its URL, netrc, keyring
+/// or `uv auth login`. They are sent only to that URL's scheme, host and port.
 ///
-/// Index pages can also link to other hosts. Such a host gets netrc credentials only if it has its
-/// own `machine` entry, and only over HTTPS on port 443.
+/// An index page may link to another host. That host gets credentials only if netrc lists it by
+/// name, and only over HTTPS on port 443.
 public final class CredentialProvider {
   private static final int HTTPS_PORT = 443;
 
@@ -79,7 +79,7 @@ public final class CredentialProvider {
   /// problem is not specific to one package.
   public static MachineSetupException authenticationError(URI url, String message) {
     return new MachineSetupException(
-        NetworkErrors.requestError(
+        NetworkErrorClassifier.requestError(
             url,
             message,
             "check the credentials: in your installer's settings, uv auth login, the netrc file or keyring"));
@@ -133,10 +133,10 @@ public final class CredentialProvider {
     }
   }
 
-  /// Returns the `Authorization` header for `url` from the credentials saved by `uv auth login`.
+  /// Returns the `Authorization` header for `url`, using the credentials saved by `uv auth login`.
   ///
-  /// A download URL such as `/files/a.whl` may lie outside the path of every index. In that case,
-  /// the credentials of each index on the same server are considered.
+  /// An index at `/simple/` may serve its downloads from another path, such as `/files/`. For such
+  /// a URL, uses the first credentials found for an index on the same server.
   private Optional<String> findUvAuthorization(URI url) {
     boolean isBelowIndex = url.getRawPath().startsWith(indexUrlFor(url).getRawPath());
     return Stream.concat(

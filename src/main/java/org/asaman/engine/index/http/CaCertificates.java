@@ -21,7 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 /// Windows downloads root certificates on demand, so its store may be incomplete. There, pip's
 /// bundle is used in addition.
 public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pipBundle) {
-  /// Uses only the environment variables and the system's certificates, without any pip settings.
+  /// Finds the certificates through variables such as `SSL_CERT_FILE`, or in the system's trust
+  /// store. Ignores pip's configuration.
   public static final CaCertificates DEFAULT =
       new CaCertificates(Optional.empty(), Optional.empty());
 
@@ -44,9 +45,11 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         .or(() -> findDefaultBundle(FileSystems.getDefault()));
   }
 
-  /// Returns the path of a CA bundle to pass to other programs. Windows and macOS do not keep their
-  /// trust store in a PEM file, so it is exported to `tempFolder`, unless the user has configured a
-  /// bundle.
+  /// Returns a PEM file with the trusted CA certificates, to pass to other programs. Prefers the
+  /// file that the user has configured.
+  ///
+  /// Windows and macOS have no default PEM file. On those systems, the fallback is to export the
+  /// system's certificates to a file in `tempFolder`.
   public Optional<Path> findOrExportBundle(Map<String, String> environment, Path tempFolder) {
     if (OperatingSystem.current() == OperatingSystem.LINUX
         || findExplicitBundle(environment, FileSystems.getDefault()).isPresent()) {

@@ -56,7 +56,7 @@ public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, Strin
 
   public static MachineSetupException authenticationError(URI url) {
     return new MachineSetupException(
-        NetworkErrors.requestError(
+        NetworkErrorClassifier.requestError(
             url, "the proxy refuses the request (status 407)", "check its credentials"));
   }
 

@@ -27,7 +27,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
 /// Reads and writes certificates, and reads private keys, in the PEM format that pip and OpenSSL
 /// use.
@@ -156,7 +156,7 @@ final class PemCertificates {
     if (!Files.isDirectory(fileOrFolder)) {
       return List.of(fileOrFolder);
     }
-    return FolderListing.list(fileOrFolder).stream().filter(Files::isRegularFile).toList();
+    return DirectoryLister.list(fileOrFolder).stream().filter(Files::isRegularFile).toList();
   }
 
   private static String readText(Path file) throws IOException {

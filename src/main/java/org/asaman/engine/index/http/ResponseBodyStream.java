@@ -16,8 +16,8 @@ public final class ResponseBodyStream extends BulkReadInputStream {
     public static final TimeLimit INDEX_PAGE =
         new TimeLimit(Duration.ofMinutes(15), Long.MAX_VALUE);
 
-    /// The limit for file downloads. It requires 512 bytes per second, about a tenth of the speed
-    /// of the slowest Internet connections.
+    /// After a two-minute grace period, a file download must average 512 bytes per second. Even a
+    /// dial-up connection is about ten times faster.
     public static final TimeLimit FILE_DOWNLOAD = new TimeLimit(Duration.ofMinutes(2), 512);
 
     public boolean allows(Duration elapsed, long bytesRead) {
@@ -50,7 +50,7 @@ public final class ResponseBodyStream extends BulkReadInputStream {
     bytesRead += Math.max(0, count);
     Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
     if (!timeLimit.allows(elapsed, bytesRead)) {
-      throw NetworkErrors.requestError(
+      throw NetworkErrorClassifier.requestError(
           url,
           "sends too slowly: " + bytesRead + " bytes in " + elapsed.toMinutes() + " minutes",
           "try again later");

@@ -23,16 +23,18 @@ public final class ServerCertificateVerifier extends X509ExtendedTrustManager {
     this.delegate = delegate;
   }
 
-  /// Creates a TLS context that presents the configured client certificate, if any. Servers are
-  /// verified only if `delegate` is present.
+  /// Creates a TLS context that presents the configured client certificate, if any.
+  ///
+  /// @param serverTrustManager verifies server certificates. If empty, any certificate is accepted,
+  ///   as with `--trusted-host`
   static SSLContext createSslContext(
-      HttpConnectionSettings settings, Optional<X509ExtendedTrustManager> delegate) {
+      HttpConnectionSettings settings, Optional<X509ExtendedTrustManager> serverTrustManager) {
     KeyManager[] keyManagers =
         settings
             .clientCert()
             .map(PemCertificates::loadKeyManagers)
             .orElseGet(() -> new KeyManager[0]);
-    TrustManager trustManager = new ServerCertificateVerifier(delegate);
+    TrustManager trustManager = new ServerCertificateVerifier(serverTrustManager);
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keyManagers, new TrustManager[] {trustManager}, null);

@@ -22,7 +22,7 @@ import org.asaman.engine.index.IndexHttpClient;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.ResumableDownload;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressListener;
@@ -46,8 +46,8 @@ public final class CondaChannelClient {
   private final ProgressListener listener;
   private final ComputeOnceMap<String, Optional<Digest>> indexFiles = new ComputeOnceMap<>();
 
-  /// Maps a folder on the local proxy to the remote URL that it stands for. These folders hold
-  /// shards, which are conda's per-package metadata files.
+  /// The remote URLs of conda's per-package metadata files ("shards"). Each key is the URL path
+  /// under which asaman's local HTTP proxy serves those files.
   private final Map<String, URI> upstreamShardUrls = new ConcurrentHashMap<>();
 
   /// A cached conda metadata file, such as `repodata.json`. Do not rename these fields: they are
@@ -60,8 +60,10 @@ public final class CondaChannelClient {
     }
   }
 
-  /// @param isMirror true if the user chose this URL with `--toolchain-mirror`. Only then are the
-  ///   credentials in netrc's `default` entry sent to it
+  /// Creates a client for a conda channel.
+  ///
+  /// @param isMirror true if the user chose the channel with `--toolchain-mirror`. Only such a
+  ///   channel may receive the `default` login from `.netrc`
   public CondaChannelClient(
       String channelUrl,
       boolean isMirror,
@@ -148,8 +150,9 @@ public final class CondaChannelClient {
             return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
           }
 
-          // Only repodata.json is mandatory. For other formats such as .zst, treat these error
-          // statuses as "not found", because mirrors do not always answer 404.
+          // 304 means that the cached copy is current. Some mirrors answer 400, 403, 405 or 501
+          // instead of 404. Accept these as "not found" for optional files such as
+          // repodata.json.zst.
           @Override
           public boolean handlesStatus(int status) {
             return (status == 304 && cachedEntry.isPresent())
@@ -175,7 +178,7 @@ public final class CondaChannelClient {
                   .get(),
               file)
           == MAX_FILE_BYTES) {
-        throw NetworkErrors.requestError(
+        throw NetworkErrorClassifier.requestError(
             response.url(), "has more than 1 GiB", "use another --toolchain-mirror");
       }
       Digest digest = Digest.ofFile(file);
@@ -217,18 +220,18 @@ public final class CondaChannelClient {
               new Problem.IndexFailed(
                   displayUrl,
                   redactSecrets(failure.message()),
-                  error.getCause() instanceof IOException cause && NetworkErrors.isTransient(cause)
+                  error.getCause() instanceof IOException cause && NetworkErrorClassifier.isTransient(cause)
                       ? "check your network and --toolchain-mirror"
                       : failure.hint()));
       default -> error;
     };
   }
 
-  /// Rewrites a conda channel's index so that its per-package metadata files (shards) are fetched
-  /// through asaman's local proxy. Otherwise the solver could request them directly, without the
-  /// user's credentials.
+  /// Rewrites a conda channel's index so that its shard URLs point to asaman's local proxy. A shard
+  /// is the metadata file of one package. The proxy is needed because it adds the user's
+  /// credentials to each request.
   ///
-  /// @return the digest of the rewritten index, or `digest` if no change is needed
+  /// @return the digest of the resulting index
   private Digest routeShardsThroughProxy(String path, Digest digest) {
     Optional<CondaShardedRepodata> index =
         CondaShardedRepodata.read(store.verifiedPath(digest))
@@ -243,7 +246,7 @@ public final class CondaChannelClient {
             .orElseThrow(() ->
                 toChannelError(
                     indexUrl,
-                    NetworkErrors.requestError(
+                    NetworkErrorClassifier.requestError(
                         indexUrl,
                         "has its shards at an address that asaman does not follow",
                         "use another --toolchain-mirror"))));

@@ -57,9 +57,10 @@ record CondaShardedRepodata(String content, int urlStart, int urlEnd, String sha
     }
   }
 
-  /// Writes this file, compressed with zstd, with its `shards_base_url` replaced by `baseUrl`.
+  /// Writes a zstd-compressed copy of this conda channel index to `target`. In the copy, the
+  /// `shards_base_url` field is set to `baseUrl`.
   ///
-  /// @param baseUrl must have fewer than 32 characters, to fit MessagePack's short string encoding
+  /// @param baseUrl at most 31 characters, because it is written as a MessagePack `fixstr`
   void writeWithBaseUrl(String baseUrl, OutputStream target) throws IOException {
     try (OutputStream out = new ZstdOutputStream(target)) {
       out.write(content.substring(0, urlStart).getBytes(ISO_8859_1));

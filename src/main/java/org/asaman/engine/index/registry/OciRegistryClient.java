@@ -17,7 +17,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexHttpClient;
 import org.asaman.engine.index.ResumableDownload;
 import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -50,10 +50,8 @@ public record OciRegistryClient(
 
   private static final int MAX_JSON_BYTES = 4 << 20;
 
-  /// Creates a client for an image.
-  ///
-  /// @param reference such as `oci://registry.example/group/name@sha256:0123...`. A tag without a
-  ///   digest is rejected, because it may later point to another image
+  /// Creates a client for an image reference such as `oci://registry.example/name@sha256:0123...`.
+  /// The digest is required, because a tag could later point to another image.
   public static OciRegistryClient of(String reference, Map<String, String> environment) {
     Matcher matcher = IMAGE_REFERENCE_PATTERN.matcher(reference);
     if (!matcher.matches()) {
@@ -146,7 +144,7 @@ public record OciRegistryClient(
     } catch (JacksonException _) {
       // Invalid JSON leads to the "gives no token" error below.
     }
-    throw NetworkErrors.requestError(realm, "gives no token for " + repository, "");
+    throw NetworkErrorClassifier.requestError(realm, "gives no token for " + repository, "");
   }
 
   private URI parseSafeRealm(String url) {
@@ -163,7 +161,7 @@ public record OciRegistryClient(
     } catch (IllegalArgumentException _) {
       // A malformed URL leads to the error below.
     }
-    throw NetworkErrors.requestError(registryUrl, "asks for a login at no safe address", "");
+    throw NetworkErrorClassifier.requestError(registryUrl, "asks for a login at no safe address", "");
   }
 
   /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry
@@ -187,11 +185,11 @@ public record OciRegistryClient(
   /// Returns the raw body of a manifest or token response. Throws if it is missing or too large.
   private static byte[] readJsonBody(HttpResponse response) throws IOException {
     if (response.isNotFound()) {
-      throw NetworkErrors.requestError(response.url(), "has no such image", "check its name");
+      throw NetworkErrorClassifier.requestError(response.url(), "has no such image", "check its name");
     }
     byte[] body = response.body().readNBytes(MAX_JSON_BYTES + 1);
     if (body.length > MAX_JSON_BYTES) {
-      throw NetworkErrors.requestError(response.url(), "sends more than any manifest has", "");
+      throw NetworkErrorClassifier.requestError(response.url(), "sends more than any manifest has", "");
     }
     return body;
   }

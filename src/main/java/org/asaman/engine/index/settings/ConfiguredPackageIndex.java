@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.requirements.ProjectName;
 
-/// An index in the settings of uv, Poetry, PDM or Pipenv, with the packages that it serves.
+/// A package index that is configured in uv, Poetry, PDM or Pipenv.
 ///
-/// @param index the URL, or empty for the default index, which comes from pip's configuration
+/// @param index the index URL. If empty, pip's configured index is used
 /// @param pinnedPackages names or glob patterns of the packages that must come from this index
 /// @param excludedPackages names or glob patterns of the packages that must not come from this
 ///   index
@@ -28,7 +28,7 @@ public record ConfiguredPackageIndex(
   public enum Role {
     /// The index replaces PyPI as the default index.
     MAIN,
-    /// The index may serve any package, in addition to the main index.
+    /// An additional index that may serve any package, like pip's `--extra-index-url`.
     EXTRA,
     /// The index serves only the packages that are assigned to it, as with uv's `explicit = true`.
     EXPLICIT

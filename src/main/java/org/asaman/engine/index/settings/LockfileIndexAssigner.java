@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.requirements.PackageIndexReference;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Assigns each package to the index that the application's lock file (such as `uv.lock`) names for
-/// it.
+/// Makes asaman download each package from the index recorded in the application's lock file, such
+/// as `uv.lock`.
 ///
-/// Only indexes from the project's settings can be chosen. If the settings already assign a package
-/// to an index, the settings win.
+/// That index must also be configured in the project. If the project's settings choose an index for
+/// a package, they override the lock file.
 public final class LockfileIndexAssigner {
   private LockfileIndexAssigner() {}
 
   public static List<ConfiguredPackageIndex> apply(
       List<ConfiguredPackageIndex> configuredIndexes, List<RequirementLine> lines) {
-    Map<String, Set<PackageIndexReference>> indexesByPackage = new HashMap<>();
+    Map<String, Set<LockedPackageIndex>> indexesByPackage = new HashMap<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
           && configuredIndexes.stream()
@@ -44,28 +44,29 @@ public final class LockfileIndexAssigner {
         .toList();
   }
 
-  /// Returns true if a package must be downloaded from the given index (`source`).
+  /// Returns true if a package should be pinned to `candidateIndex`.
   ///
-  /// @param lockedIndexes the package's indexes according to the application's lock file. For
-  ///   example, torch may have one index for CPU builds and one for GPU builds
+  /// @param lockedIndexes the indexes that the application's lock file lists for the package. There
+  ///   can be several, such as torch's CPU and GPU indexes
   private static boolean shouldPin(
-      Set<PackageIndexReference> lockedIndexes,
-      ConfiguredPackageIndex source,
+      Set<LockedPackageIndex> lockedIndexes,
+      ConfiguredPackageIndex candidateIndex,
       List<ConfiguredPackageIndex> configuredIndexes) {
-    boolean isInLock = lockedIndexes.stream().anyMatch(index -> refersTo(index, source));
-    if (source.role() != ConfiguredPackageIndex.Role.MAIN) {
+    boolean isInLock = lockedIndexes.stream().anyMatch(index -> refersTo(index, candidateIndex));
+    if (candidateIndex.role() != ConfiguredPackageIndex.Role.MAIN) {
       return isInLock;
     }
     if (lockedIndexes.size() > 1) {
-      // If the lock file names an unknown index, assume that the user's main index mirrors that
-      // unknown index.
+      // The lock file may name an index that the user has not configured. Use the main index in its
+      // place, assuming that the main index is a mirror.
       return isInLock
           || lockedIndexes.stream()
               .anyMatch(
                   index -> configuredIndexes.stream().noneMatch(other -> refersTo(index, other)));
     }
-    // Pin a package to the main index only if other indexes would be searched too. Needless pins
-    // would invalidate cached results whenever the application's lock file changes.
+    // If only the main index is searched, there is no need to pin packages to it. Pins are part of
+    // cache keys, so needless pins would cause cache misses whenever a dependency is added or
+    // removed.
     return isInLock
         && configuredIndexes.stream()
                 .filter(other -> other.role() != ConfiguredPackageIndex.Role.EXPLICIT)
@@ -73,7 +74,7 @@ public final class LockfileIndexAssigner {
             > 1;
   }
 
-  private static boolean refersTo(PackageIndexReference lockedIndex, ConfiguredPackageIndex source) {
+  private static boolean refersTo(LockedPackageIndex lockedIndex, ConfiguredPackageIndex source) {
     return source
         .index()
         .filter(index ->

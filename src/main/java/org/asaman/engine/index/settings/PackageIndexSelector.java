@@ -69,8 +69,8 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
             .orElse(index);
   }
 
-  /// Describes which packages must or must not come from each index, such as `URL for torch`. The
-  /// text has no credentials, and is used in messages and cache keys.
+  /// Returns one line per rule, such as "https://example.org/simple for torch" if torch must come
+  /// from that index. The lines appear in messages and cache keys, so they contain no credentials.
   public List<String> describeRules() {
     List<String> rules = new ArrayList<>();
     for (ConfiguredPackageIndex source : configuredIndexes) {

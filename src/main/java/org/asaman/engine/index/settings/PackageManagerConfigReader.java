@@ -16,7 +16,7 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.SecretEnvironmentVariables;
+import org.asaman.formats.requirements.SecretEnvironmentVariableFilter;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -136,7 +136,7 @@ public record PackageManagerConfigReader(
         .matcher(url)
         .replaceAll(match -> {
           String value =
-              SecretEnvironmentVariables.getUnlessSecret(
+              SecretEnvironmentVariableFilter.getUnlessSecret(
                       environment, Objects.requireNonNullElse(match.group(1), match.group(2)))
                   .orElse(match.group());
           return Matcher.quoteReplacement(

@@ -16,11 +16,12 @@ import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.formats.requirements.Release;
 
-/// Records which build tools each package in a build lock needs. This determines the build order. A
-/// tool named by `--allow-binary` is downloaded, so it has no dependencies.
+/// Records which build tools each package in a build lock needs, so that the tools can be built
+/// first. A tool that is downloaded as a wheel (`--allow-binary`) needs no build tools itself.
 ///
-/// Two tools A and B may need each other. `--seed A` breaks that cycle: the published wheel of A is
-/// used to build both A and B. Packages outside the cycle then use the newly built A.
+/// Two tools A and B may need each other. The user can break that cycle with the option `--seed A`.
+/// asaman then downloads a prebuilt A, and uses it to build A and B from source. All other packages
+/// use the A that was built from source.
 public final class BuildDependencyGraph {
   private final BuildLock lock;
   private final Map<Release, Set<Release>> transitiveCache = new ConcurrentHashMap<>();
@@ -44,19 +45,19 @@ public final class BuildDependencyGraph {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Decides whether a build tool is built from source under `--build-deps=source`. The tool's
-  /// published wheel is used instead in two cases:
-  /// - The tool is listed in `--allow-binary`.
-  /// - The tool is listed in `--seed`, and building it first would cause a dependency cycle.
+  /// Decides whether to build a tool from source or to download its wheel. With
+  /// `--build-deps=source`, a tool is downloaded in only two cases:
+  /// - The user passed it to `--allow-binary`.
+  /// - The user passed it to `--seed` to break a dependency cycle, and `requiredBy` is part of that
+  ///   cycle.
   ///
-  /// @param dependent the package that needs the tool
-  /// @param dependency the tool
-  public BuildToolWheel.Origin origin(Release dependent, Release dependency) {
-    return lock.requirement(dependency)
-        .binaryOrigin()
+  /// @param requiredBy the package whose build needs the tool
+  public BuildToolWheel.Origin origin(Release requiredBy, Release tool) {
+    return lock.requirement(tool)
+        .prebuiltWheelReason()
         .filter(origin ->
             origin == BuildToolWheel.Origin.ALLOWED
-                || transitiveDependencies(dependency).contains(dependent))
+                || transitiveDependencies(tool).contains(requiredBy))
         .orElse(BuildToolWheel.Origin.SOURCE);
   }
 

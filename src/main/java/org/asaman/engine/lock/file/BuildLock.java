@@ -29,16 +29,17 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.sbom.NativeLibraryProject;
+import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.wheel.WheelName;
 
-/// Pins everything needed to build the packages of a requirements file, such as sdists and build
-/// tools. Covers one Python version on one platform.
+/// The part of asaman's lock file for one Python version on one platform. It pins the sdists to
+/// build, and the tools that build them.
 ///
-/// @param fromSource true for `--build-deps=source`. Build tools are then built from their sdists,
-///   and are listed in `packages` too
-/// @param requirements the build tools of all packages, such as setuptools
-/// @param publishedWheels the wheels that are downloaded instead of built, because of `only-binary`
+/// @param fromSource true if the build requirements are also built from source
+///   (`--build-deps=source`). They then appear in `packages` too
+/// @param requirements the build requirements (such as setuptools) of all packages
+/// @param publishedWheels the prebuilt wheels to download for packages that the user marked as
+///   `only-binary`
 public record BuildLock(
     LockedInterpreter interpreter,
     boolean fromSource,
@@ -99,8 +100,7 @@ public record BuildLock(
                     .flatMap(wheel::version)
                     .filter(requirement.target()::allows)
                     .isPresent())
-        // The lock may list both torch 2 and torch 2+cpu, and torch==2 matches both. Prefer the
-        // version without the +suffix.
+        // `torch==2.0` matches both 2.0 and 2.0+cpu. If both wheels are locked, prefer plain 2.0.
         .min(
             Comparator.comparing(wheel ->
                 requirement
@@ -118,13 +118,12 @@ public record BuildLock(
     return Optional.ofNullable(requirements.get(release)).orElseThrow();
   }
 
-  /// Returns the build tools that the user has exempted from being built from source.
-  ///
-  /// @param origin the option that exempted them: `SEED` for `--seed`, or `ALLOWED` for
-  ///   `--allow-binary`
+  /// Returns the build tools for which the user allows prebuilt wheels. Pass `ALLOWED` to get the
+  /// tools listed in the `--allow-binary` option. Pass `SEED` to get those listed in `--seed`,
+  /// whose prebuilt wheels only break dependency cycles.
   public Set<ProjectName> binaryTools(BuildToolWheel.Origin origin) {
     return requirements.values().stream()
-        .filter(requirement -> requirement.binaryOrigin().filter(origin::equals).isPresent())
+        .filter(requirement -> requirement.prebuiltWheelReason().filter(origin::equals).isPresent())
         .map(requirement -> requirement.release().name())
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -186,8 +185,8 @@ public record BuildLock(
 
   /// Returns true if this build lock stays valid after switching to `newToolchain`.
   ///
-  /// Any toolchain change invalidates a `--hermetic` lock, because its conda libraries were chosen
-  /// to fit the old toolchain.
+  /// A build lock created with `--hermetic` is valid only with its original toolchain, because its
+  /// native libraries were resolved for that toolchain.
   public boolean isValidWithToolchain(Optional<PinnedToolchain> newToolchain) {
     return hermeticToolchain().equals(withToolchain(newToolchain).hermeticToolchain());
   }
@@ -234,10 +233,11 @@ public record BuildLock(
     return supportedInterpreters().anyMatch(python -> python.matchesAbiAndPlatform(wheel));
   }
 
-  /// Returns the interpreters that can use this lock.
+  /// Returns the interpreters that can use this build lock.
   ///
-  /// Without `--hermetic`, a lock for Python 3.14 also accepts the free-threaded 3.14t. Older
-  /// asaman versions did not record the difference, and listed build tool wheels for both.
+  /// A build lock for Python 3.14 also works with the free-threaded 3.14t, because older asaman
+  /// versions wrote one build lock for both. Build locks created with `--hermetic` support only one
+  /// interpreter.
   private Stream<LockedInterpreter> supportedInterpreters() {
     return Stream.of(
             interpreter,
@@ -262,7 +262,7 @@ public record BuildLock(
             toolchain.stream().map(PinnedToolchain::packages),
             packages.values().stream().map(entry -> entry.pins().packages()))
         .flatMap(List::stream)
-        .anyMatch(pin -> NativeLibraryProject.matchesPackage(name, pin.name()));
+        .anyMatch(pin -> KnownNativeLibrary.matchesPackage(name, pin.name()));
   }
 
   /// Returns true if this lock and `other` would build `release` from the same inputs. If a build
@@ -305,8 +305,8 @@ public record BuildLock(
         .toString();
   }
 
-  /// Returns everything that must be built from source to get a wheel of `release`. This includes
-  /// `release`, any build tools that are not downloaded as wheels, their build tools, and so on.
+  /// Returns the given release, plus all its direct and transitive build tools that must be built
+  /// from source.
   public SortedSet<Release> sourceBuildClosure(Release release) {
     SortedSet<Release> closure = new TreeSet<>(Set.of(release));
     for (Deque<Release> queue = new ArrayDeque<>(closure); !queue.isEmpty(); ) {

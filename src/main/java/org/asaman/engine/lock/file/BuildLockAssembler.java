@@ -66,16 +66,16 @@ public final class BuildLockAssembler {
         /* allowedBinaries= */ Set.of());
   }
 
-  /// Returns a copy of the build lock with the seeds marked. When build tools need each other to
-  /// build, one must be downloaded as a wheel first. That tool is called a seed.
+  /// Returns a copy of the build lock that records which build tools are seeds.
   ///
-  /// @param seeds the tools named by `--seed`. Only those in a dependency cycle are marked
+  /// A seed is a tool that is downloaded as a prebuilt wheel to break a dependency cycle. To become
+  /// a seed, a tool must be passed to `--seed` and be part of a cycle.
   static BuildLock markSeeds(BuildLock lock, Set<ProjectName> seeds) {
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
     SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>(lock.requirements());
     requirements.replaceAll((release, requirement) -> {
       boolean isSeed =
-          requirement.binaryOrigin().isEmpty()
+          requirement.prebuiltWheelReason().isEmpty()
               && seeds.contains(release.name())
               && graph.isInCycle(release);
       return isSeed

@@ -18,18 +18,18 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.sbom.NativeLibraryProject;
+import org.asaman.formats.sbom.KnownNativeLibrary;
 
-/// The differences between two versions of a build lock, for all Python versions and platforms.
+/// The differences between two versions of a build lock.
 ///
-/// @param changedPins maps each changed tool, library or setting to the packages that use it. Added
-///   and removed packages are not listed here
+/// @param changedPins maps each change, such as a setuptools upgrade, to the affected packages.
+///   Covers only packages that are in both versions
 public record BuildLockDiff(
     Set<Release> removed, Set<Release> added, Map<Pin, AffectedPackages> changedPins) {
-  /// One change in a build lock, such as setuptools going from 69.0 to 70.0.
+  /// The old and new value of one pin in the build lock, such as setuptools 69.0 and 70.0.
   ///
-  /// @param before the old version or value; empty for an addition
-  /// @param after the new version or value; empty for a removal
+  /// @param before empty if the pin was added
+  /// @param after empty if the pin was removed
   public record Pin(Kind kind, String name, String before, String after) {}
 
   /// What kind of build input changed. The printed diff lists changes in the order of these
@@ -47,7 +47,7 @@ public record BuildLockDiff(
 
   /// The packages whose builds use a changed tool, library or setting.
   ///
-  /// @param shared true if the change is in the base toolchain, and so affects every build
+  /// @param shared true if all builds share the changed item, such as the Python interpreter
   public record AffectedPackages(SortedSet<ProjectName> names, boolean shared) {}
 
   public static BuildLockDiff between(
@@ -110,16 +110,15 @@ public record BuildLockDiff(
               oldLock.toolchain().map(toolchain -> toolchain.with(oldEntry.pins())),
               newLock.toolchain().map(toolchain -> toolchain.with(entry.pins())))) {
         String name = nameOnWheelPlatform(pin.name(), newLock.target().platform());
-        // Decide whether the wheel bundles this conda package. If the wheel is not built yet,
-        // assume that it bundles well-known libraries, except those in the toolchain that all
-        // builds share.
+        // An unbuilt wheel cannot be inspected, so guess: a well-known library counts as bundled,
+        // unless it belongs to the toolchain that all builds share.
         boolean isBundled =
             bundledNames
                 .map(names -> names.contains(name))
                 .orElseGet(() ->
                     entry.requested()
                         && !sharedChanges.contains(pin)
-                        && NativeLibraryProject.findByName(name).isPresent());
+                        && KnownNativeLibrary.findByName(name).isPresent());
         changes.add(isBundled ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after()) : pin);
       }
       changes.addAll(diffValues(Kind.TOOL, toolVersions(oldEntry), toolVersions(entry)));
@@ -135,11 +134,11 @@ public record BuildLockDiff(
     }
   }
 
-  /// Returns a conda package's name without the platform: `openssl:linux-aarch64` becomes
+  /// Strips the platform suffix from a conda package name: `openssl:linux-aarch64` becomes
   /// `openssl`.
   ///
-  /// When cross-compiling, returns an empty string for the build machine's packages, because they
-  /// cannot end up in the wheel.
+  /// When cross-compiling, a package without a suffix is for the build machine and cannot end up in
+  /// the wheel. The result is then an empty string.
   private static String nameOnWheelPlatform(String fullName, LinuxTargetPlatform platform) {
     return platform == LinuxTargetPlatform.BUILD_HOST
         ? fullName

@@ -108,23 +108,23 @@ public final class BuildLockFile {
         ? FileAccessTracker.parseCached(
             file,
             PackageSelection.class,
-            () -> LockHeader.parseSelection(file.toString(), ProjectDependencyFiles.readText(file)))
+            () -> BuildLockHeader.parseSelection(file.toString(), ProjectDependencyFiles.readText(file)))
         : PackageSelection.DEFAULT;
   }
 
-  /// Returns the options that a lock was created with. For a damaged lock, recovers as many as
-  /// possible.
+  /// Returns the options that a build lock was created with, such as its Python versions. If the
+  /// file is damaged, returns the options that are still readable.
   ///
-  /// @param lockReader reads the whole lock, and throws if it is damaged
-  public static LockHeader readHeader(
+  /// @param lockReader parses the whole file, and throws if it is damaged
+  public static BuildLockHeader readHeader(
       Path file, Supplier<Optional<MultiTargetBuildLock>> lockReader) {
     try {
       return lockReader
           .get()
-          .map(lock -> LockHeader.of(readSelection(file), lock))
-          .orElse(LockHeader.NONE);
+          .map(lock -> BuildLockHeader.of(readSelection(file), lock))
+          .orElse(BuildLockHeader.NONE);
     } catch (AsamanException _) {
-      return LockHeader.recover(readSelection(file), ProjectDependencyFiles.readText(file));
+      return BuildLockHeader.recover(readSelection(file), ProjectDependencyFiles.readText(file));
     }
   }
 
@@ -136,8 +136,8 @@ public final class BuildLockFile {
         file.toString(), render(lock, selection, file), file.toAbsolutePath().resolveSibling(""));
   }
 
-  /// Returns the TOML text of a lock to be saved at `file`. Throws if it would be too large to read
-  /// back.
+  /// Converts a build lock to TOML text, with paths relative to the folder of `file`. Throws if the
+  /// text exceeds asaman's size limit for lock files.
   public static String render(MultiTargetBuildLock lock, PackageSelection selection, Path file) {
     String text = BuildLockWriter.render(lock, selection, file.toAbsolutePath().resolveSibling(""));
     if (text.getBytes(StandardCharsets.UTF_8).length > TomlTableReader.MAX_LOCK_BYTES) {

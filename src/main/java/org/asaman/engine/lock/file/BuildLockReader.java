@@ -95,14 +95,14 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       throw root.error(
           "build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
     }
-    LockTableSchema targetSchema =
-        isProjectLock ? LockTableSchema.PROJECT_TARGET : LockTableSchema.TARGET;
+    BuildLockTomlSchema targetSchema =
+        isProjectLock ? BuildLockTomlSchema.PROJECT_TARGET : BuildLockTomlSchema.TARGET;
     if (hasTargets) {
-      LockTableSchema.rejectUnknownKeys(
-          root, LockTableSchema.TOP, LockTableSchema.TOP_WITH_TARGETS);
+      BuildLockTomlSchema.rejectUnknownKeys(
+          root, BuildLockTomlSchema.TOP, BuildLockTomlSchema.TOP_WITH_TARGETS);
     } else {
-      LockTableSchema.rejectUnknownKeys(
-          root, LockTableSchema.TOP, LockTableSchema.TOP_WITHOUT_TARGETS, targetSchema);
+      BuildLockTomlSchema.rejectUnknownKeys(
+          root, BuildLockTomlSchema.TOP, BuildLockTomlSchema.TOP_WITHOUT_TARGETS, targetSchema);
     }
     boolean fromSource =
         switch (root.string("build-deps")) {
@@ -125,7 +125,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     }
     Map<PythonBuildTarget, BuildLock> targets = new LinkedHashMap<>();
     for (TomlTableReader table : tables) {
-      LockTableSchema.rejectUnknownKeys(table, targetSchema);
+      BuildLockTomlSchema.rejectUnknownKeys(table, targetSchema);
       BuildLock target = readTarget(table, fromSource, rules);
       if (!target
           .interpreter()
@@ -143,26 +143,27 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return new MultiTargetBuildLock(List.copyOf(targets.values()));
   }
 
-  /// Reads the part of a lock for one Python version and platform. In lock format 2.0, `root` is a
-  /// `[[targets]]` table. In format 1.0, it is the whole file.
-  private BuildLock readTarget(TomlTableReader root, boolean fromSource, HermeticBuildRules rules) {
-    TomlTableReader interpreter = root.table("interpreter");
-    LockTableSchema.rejectUnknownKeys(interpreter, LockTableSchema.INTERPRETER);
+  /// Reads the build lock's entries for one Python version and platform.
+  ///
+  /// @param targetTable one `[[targets]]` table, or the whole file in the older format 1.0
+  private BuildLock readTarget(TomlTableReader targetTable, boolean fromSource, HermeticBuildRules rules) {
+    TomlTableReader interpreter = targetTable.table("interpreter");
+    BuildLockTomlSchema.rejectUnknownKeys(interpreter, BuildLockTomlSchema.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
         (!rules.supportsMultiTargetLock()
-                ? root.optionalTable("toolchain")
-                : Optional.of(root.table("toolchain")))
+                ? targetTable.optionalTable("toolchain")
+                : Optional.of(targetTable.table("toolchain")))
             .map(table -> readToolchain(table, rules));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
     SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>();
-    for (TomlTableReader table : root.tables("build-requirements")) {
+    for (TomlTableReader table : targetTable.tables("build-requirements")) {
       LockedBuildRequirement requirement = readRequirement(table);
       if (requirements.putIfAbsent(requirement.release(), requirement) != null && !isMergeSide) {
         throw table.error("name", requirement.release() + " is there twice", RECREATE_HINT);
       }
     }
     for (TomlTableReader table :
-        isProjectLock ? List.of(root.table("project")) : root.tables("packages")) {
+        isProjectLock ? List.of(targetTable.table("project")) : targetTable.tables("packages")) {
       LockedPackage entry =
           readPackage(
               table,
@@ -203,15 +204,16 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             packages,
             requirements,
             toolchain,
-            root.tables("only-binary").stream().map(this::readWheel).toList());
+            targetTable.tables("only-binary").stream().map(this::readWheel).toList());
     if (fromSource && !isMergeSide) {
-      requireBuildableFromSource(root, lock);
+      requireBuildableFromSource(targetTable, lock);
     }
     return lock;
   }
 
-  /// Checks that the build tools of a `--build-deps=source` lock can be built. Throws if a tool has
-  /// no `[[packages]]` entry to build it from, or if tools need each other in a cycle.
+  /// Checks that the locked build tools can be built from source, as `--build-deps=source`
+  /// requires. Throws if a tool's `[[packages]]` entry is missing, or if the tools have a
+  /// dependency cycle.
   private static void requireBuildableFromSource(TomlTableReader root, BuildLock lock) {
     for (Release release : lock.requirements().keySet()) {
       if (!lock.requirement(release).isBinaryAllowed() && !lock.packages().containsKey(release)) {
@@ -230,7 +232,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   }
 
   private static PinnedToolchain readToolchain(TomlTableReader table, HermeticBuildRules rules) {
-    LockTableSchema.rejectUnknownKeys(table, LockTableSchema.TOOLCHAIN);
+    BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.TOOLCHAIN);
     List<CondaPackage> packages = table.parseEach("packages", CondaPackage::parse);
     if (!rules.supportsMultiTargetLock()
         && table.parseRequired("spec", ToolchainSpec::parse).platform()
@@ -247,21 +249,22 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         table.parseRequired("version", Version::parse));
   }
 
-  /// Reads the build requirements of one package, and returns their names and versions. Also merges
-  /// their full entries into the `requirements` map, which all packages share.
+  /// Reads the build requirements of one package, and returns their names and versions.
+  ///
+  /// @param allRequirements collects the build requirements of all packages; this method adds to it
   private List<Release> readPackageTools(
-      TomlTableReader entry, Map<Release, LockedBuildRequirement> requirements) {
+      TomlTableReader entry, Map<Release, LockedBuildRequirement> allRequirements) {
     List<Release> tools = new ArrayList<>();
     for (TomlTableReader table : entry.tables("build-requirements")) {
       LockedBuildRequirement tool = readRequirement(table);
-      LockedBuildRequirement existingTool = requirements.getOrDefault(tool.release(), tool);
+      LockedBuildRequirement existingTool = allRequirements.getOrDefault(tool.release(), tool);
       if (existingTool.isSourceOnly() != tool.isSourceOnly()
-          || !existingTool.binaryOrigin().equals(tool.binaryOrigin())
+          || !existingTool.prebuiltWheelReason().equals(tool.prebuiltWheelReason())
           || (tool.isSourceOnly() && !existingTool.equals(tool))) {
         throw table.error(
             "name", "another package has other files for " + tool.release(), RECREATE_HINT);
       }
-      requirements.put(tool.release(), existingTool.merge(tool));
+      allRequirements.put(tool.release(), existingTool.merge(tool));
       tools.add(tool.release());
     }
     return tools;
@@ -269,7 +272,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
 
   private LockedPackage readPackage(
       TomlTableReader table, Optional<PinnedToolchain> toolchain, List<Release> tools) {
-    LockTableSchema.rejectUnknownKeys(table, LockTableSchema.PACKAGE);
+    BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.PACKAGE);
     Release release = isProjectLock ? SourcePackage.PLACEHOLDER_RELEASE : readRelease(table);
     Optional<DistributionFile> sdist =
         isProjectLock ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
@@ -332,7 +335,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   private static LockedCrates readCrates(TomlTableReader table) {
     SortedMap<String, String> cargoLocks = new TreeMap<>();
     for (TomlTableReader lock : table.tables("cargo-locks")) {
-      LockTableSchema.rejectUnknownKeys(lock, LockTableSchema.CARGO_LOCK);
+      BuildLockTomlSchema.rejectUnknownKeys(lock, BuildLockTomlSchema.CARGO_LOCK);
       cargoLocks.put(lock.string("path"), lock.string("text"));
     }
     return new LockedCrates(table.parseEach("crates", RegistryCrate::parse), cargoLocks);
@@ -347,7 +350,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   }
 
   private LockedBuildRequirement readRequirement(TomlTableReader table) {
-    LockTableSchema.rejectUnknownKeys(table, LockTableSchema.BUILD_REQUIREMENT);
+    BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(
                 table.optionalTable("sdist").stream().map(this::readSdist),
@@ -380,7 +383,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
 
   private DistributionFile readFileEntry(
       TomlTableReader table, String kind, Predicate<String> isValidName) {
-    LockTableSchema.rejectUnknownKeys(table, LockTableSchema.FILE);
+    BuildLockTomlSchema.rejectUnknownKeys(table, BuildLockTomlSchema.FILE);
     List<Hash> hashes = table.hashes();
     if (hashes.isEmpty()) {
       throw table.error("hashes", "a file without a hash", RECREATE_HINT);

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.wheel.WheelName;
 
 /// Serializes a build lock as TOML. The output is sorted and has one item per line, which keeps
@@ -22,11 +22,11 @@ import org.asaman.formats.wheel.WheelName;
 public final class BuildLockWriter {
   static final String SINGLE_TARGET_FORMAT = "1.0";
 
-  /// The lock format with one `[[targets]]` table per Python version and platform, used with
-  /// `--hermetic`.
+  /// The file format version for build locks created with `--hermetic`. This format has one
+  /// `[[targets]]` table per Python version and platform.
   ///
-  /// Each package has its own copy of its build tool entries. This avoids git conflicts when two
-  /// branches change different packages.
+  /// A build tool that several packages use is repeated under each package. This avoids git
+  /// conflicts when two branches change different packages.
   static final String MULTI_TARGET_FORMAT = "2.0";
 
   private static final String HEADER =
@@ -87,9 +87,9 @@ public final class BuildLockWriter {
       writeValue("build-rules", lock.rules().toString());
     }
     if (!selection.options().isEmpty()) {
-      // Format 1.0 stores the options in a comment, because older versions of asaman reject unknown
-      // keys.
-      writeValue(hasTargets ? "options" : "# options", TomlLiterals.array(selection.options()));
+      // In the old lock format, write the `options` key as a TOML comment. Older asaman versions do
+      // not know this key and would reject the file.
+      writeValue(hasTargets ? "options" : "# options", TomlValueFormatter.array(selection.options()));
     }
     return text.toString();
   }
@@ -110,7 +110,7 @@ public final class BuildLockWriter {
         .ifPresent(toolchain -> {
           writeTableHeader("[%s]", "toolchain");
           writeString("spec", toolchain.spec().with(HermeticBuildRules.FIRST));
-          writeMultiline("packages", toolchain.packages(), TomlLiterals::string);
+          writeMultiline("packages", toolchain.packages(), TomlValueFormatter::string);
         });
     lock.packages().values().forEach(this::writePackage);
     if (!hasTargets) {
@@ -131,31 +131,31 @@ public final class BuildLockWriter {
     }
     writeString("build-backend", entry.backend());
     writeArrayIfAny("backend-path", entry.backendPath());
-    writeValue("requires", TomlLiterals.array(entry.requires()));
-    writeValue("dynamic-requires", TomlLiterals.array(entry.dynamicRequires()));
+    writeValue("requires", TomlValueFormatter.array(entry.requires()));
+    writeValue("dynamic-requires", TomlValueFormatter.array(entry.dynamicRequires()));
     if (entry.cutoff().isPresent()) {
       writeValue("as-of", entry.cutoff().get().instant().toString());
       writeString("as-of-reason", entry.cutoff().get().reason());
     }
     writeArrayIfAny("undated", entry.undatedTools());
     if (!hasTargets) {
-      writeMultiline("build-requirements", entry.buildRequirements(), TomlLiterals::string);
+      writeMultiline("build-requirements", entry.buildRequirements(), TomlValueFormatter::string);
     }
-    writeMultilineIfAny("crates", entry.crates().crates(), TomlLiterals::string);
+    writeMultilineIfAny("crates", entry.crates().crates(), TomlValueFormatter::string);
     writeMultilineIfAny(
         "cargo-locks",
         entry.crates().generatedLocks().entrySet(),
         BuildLockWriter::formatCargoLock);
-    writeMultilineIfAny("toolchain", entry.pins().packages(), TomlLiterals::string);
+    writeMultilineIfAny("toolchain", entry.pins().packages(), TomlValueFormatter::string);
     writeArrayIfAny("switches", entry.pins().switches());
-    writeMultilineIfAny("wraps", entry.pins().wraps(), TomlLiterals::string);
+    writeMultilineIfAny("wraps", entry.pins().wraps(), TomlValueFormatter::string);
     if (!entry.settings().isEmpty()) {
       lock.defaults()
           .reasons(entry.release())
           .forEach(reason -> text.append("# With asaman's defaults. " + reason + "\n"));
-      writeMultiline("settings", entry.settings(), TomlLiterals::string);
+      writeMultiline("settings", entry.settings(), TomlValueFormatter::string);
     }
-    writeMultilineIfAny("installer-settings", entry.installer().entries(), TomlLiterals::string);
+    writeMultilineIfAny("installer-settings", entry.installer().entries(), TomlValueFormatter::string);
     if (hasTargets) {
       lock.toolPins(entry)
           .forEach(pin ->
@@ -163,16 +163,16 @@ public final class BuildLockWriter {
                   new LockedBuildRequirement(
                       pin.release(),
                       lock.filesFor(pin).orElseThrow(),
-                      lock.requirement(pin.release()).binaryOrigin()),
+                      lock.requirement(pin.release()).prebuiltWheelReason()),
                   entry.source().isEmpty() ? "project." : "packages."));
     }
   }
 
   private static String formatCargoLock(Map.Entry<String, String> lock) {
     Map<String, String> fields = new LinkedHashMap<>();
-    fields.put("path", TomlLiterals.string(lock.getKey()));
-    fields.put("text", TomlLiterals.string(lock.getValue()));
-    return TomlLiterals.inlineTable(fields);
+    fields.put("path", TomlValueFormatter.string(lock.getKey()));
+    fields.put("text", TomlValueFormatter.string(lock.getValue()));
+    return TomlValueFormatter.inlineTable(fields);
   }
 
   private void writeRequirement(LockedBuildRequirement requirement, String tablePrefix) {
@@ -182,7 +182,7 @@ public final class BuildLockWriter {
     if (requirement.isFromProject()) {
       writeValue("from-project", "true");
     }
-    requirement.binaryOrigin().ifPresent(origin -> writeString("binary", origin));
+    requirement.prebuiltWheelReason().ifPresent(origin -> writeString("binary", origin));
     requirement.files().stream()
         .filter(file -> !file.isWheel())
         .findFirst()
@@ -196,9 +196,8 @@ public final class BuildLockWriter {
         this::formatFile);
   }
 
-  /// Returns true if the build lock should list this wheel of a build tool. The old lock format
-  /// lists every wheel. The multi-target format lists only wheels that match the build's Python
-  /// version and platform.
+  /// Returns true if a build tool's wheel belongs in the build lock. Lock format 1.0 lists all
+  /// wheels. Format 2.0 lists only those that match the build's Python version and platform.
   private boolean shouldList(DistributionFile wheel) {
     return !hasTargets
         || WheelName.tryParse(wheel.filename()).stream()
@@ -212,23 +211,23 @@ public final class BuildLockWriter {
 
   private String formatFile(DistributionFile file) {
     Map<String, String> fields = new LinkedHashMap<>();
-    fields.put("name", TomlLiterals.string(file.filename()));
+    fields.put("name", TomlValueFormatter.string(file.filename()));
     file.uploadTime().ifPresent(time -> fields.put("upload-time", time.toString()));
     URI url = file.url();
     if ("file".equalsIgnoreCase(url.getScheme())) {
       String path =
           folder.map(base -> PortablePath.relativize(base, Path.of(url))).orElseGet(file::filename);
-      fields.put("path", TomlLiterals.string(path));
+      fields.put("path", TomlValueFormatter.string(path));
     } else {
-      fields.put("url", TomlLiterals.string(url));
+      fields.put("url", TomlValueFormatter.string(url));
     }
     file.size().ifPresent(size -> fields.put("size", Long.toString(size)));
-    fields.put("hashes", TomlLiterals.hashes(file.hashes()));
-    return TomlLiterals.inlineTable(fields);
+    fields.put("hashes", TomlValueFormatter.hashes(file.hashes()));
+    return TomlValueFormatter.inlineTable(fields);
   }
 
   private <T> void writeMultiline(String key, Collection<T> values, Function<T, String> formatter) {
-    writeValue(key, TomlLiterals.multilineArray(values.stream().map(formatter).toList()));
+    writeValue(key, TomlValueFormatter.multilineArray(values.stream().map(formatter).toList()));
   }
 
   private <T> void writeMultilineIfAny(
@@ -240,12 +239,12 @@ public final class BuildLockWriter {
 
   private void writeArrayIfAny(String key, Collection<?> values) {
     if (!values.isEmpty()) {
-      writeValue(key, TomlLiterals.array(values));
+      writeValue(key, TomlValueFormatter.array(values));
     }
   }
 
   private void writeString(String key, Object value) {
-    writeValue(key, TomlLiterals.string(value));
+    writeValue(key, TomlValueFormatter.string(value));
   }
 
   private void writeValue(String key, String value) {

@@ -12,17 +12,16 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.sbom.NativeLibraryProject;
+import org.asaman.formats.sbom.KnownNativeLibrary;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelName;
 
-/// Finds out which conda libraries, such as OpenSSL, were copied into already built wheels. Reads
-/// each wheel's software bill of materials (SBOM).
+/// Lists the conda libraries, such as OpenSSL, that are bundled in built wheels.
 ///
-/// The build lock cannot answer this, because it also pins libraries that are used only during the
-/// build.
+/// The names come from each wheel's software bill of materials (SBOM). asaman's lock file would
+/// list too many, because it includes libraries that are needed only during the build.
 public final class BundledLibraryFinder {
   public static final BundledLibraryFinder UNKNOWN = new BundledLibraryFinder(List.of());
 
@@ -40,8 +39,8 @@ public final class BundledLibraryFinder {
               .filter(component -> component.hasPurlType("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
-      // Add the wheel to the result only if its SBOM lists its bundled libraries, or if it bundles
-      // none. Otherwise its libraries are unknown.
+      // Skip a wheel that bundles libraries without naming them in its SBOM. An empty set would
+      // wrongly say that the wheel bundles nothing.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
               .filter(
@@ -55,8 +54,8 @@ public final class BundledLibraryFinder {
     return librariesByWheel;
   }
 
-  /// Returns the names of the conda libraries that were copied into the wheels of package `name`.
-  /// Considers only wheels that `python` can install, and returns empty if there are none.
+  /// Returns the names of the conda libraries bundled in a package's wheels for the given Python.
+  /// Returns empty if no such wheel is known.
   public Optional<Set<String>> find(ProjectName name, LockedInterpreter python) {
     return librariesByWheel.get().entrySet().stream()
         .filter(wheel -> wheel.getKey().name().equals(name) && python.canInstall(wheel.getKey()))
@@ -68,9 +67,9 @@ public final class BundledLibraryFinder {
   /// Returns true if `name` is a native library such as `openssl`, rather than a tool such as
   /// `rust`.
   public boolean isLibrary(ProjectName name) {
-    return NativeLibraryProject.findByNameOrLibrary(name).isPresent()
+    return KnownNativeLibrary.findByNameOrLibrary(name).isPresent()
         || librariesByWheel.get().values().stream()
             .flatMap(Set::stream)
-            .anyMatch(library -> NativeLibraryProject.matchesPackage(name, library));
+            .anyMatch(library -> KnownNativeLibrary.matchesPackage(name, library));
   }
 }

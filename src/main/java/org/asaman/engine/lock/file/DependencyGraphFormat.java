@@ -135,13 +135,15 @@ public enum DependencyGraphFormat {
     return entry != null && entry.requested();
   }
 
-  /// Returns a label for where a package's wheel comes from: `source` if it is built, or `index` if
-  /// it is downloaded. A download that is due to `--seed` or `--allow-binary` is labeled `seed` or
-  /// `allowed`.
+  /// Returns a label for where a package's wheel comes from:
+  /// - `source`: built from source
+  /// - `seed`: downloaded to break a dependency cycle
+  /// - `allowed`: downloaded because of `--allow-binary`
+  /// - `index`: any other download
   private static String wheelOrigin(BuildLock lock, Release release) {
     LockedBuildRequirement requirement = lock.requirements().get(release);
-    return requirement != null && requirement.binaryOrigin().isPresent()
-        ? requirement.binaryOrigin().get().toString()
+    return requirement != null && requirement.prebuiltWheelReason().isPresent()
+        ? requirement.prebuiltWheelReason().get().toString()
         : lock.packages().containsKey(release) ? "source" : "index";
   }
 

@@ -12,24 +12,26 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Detects uv or pip settings that an attacker added to a build lock, such as an extra build tool
-/// or environment variable.
+/// Detects tampering with the uv and pip settings that are saved in asaman's lock file. For
+/// example, an attacker could add a build tool or an environment variable there.
 ///
-/// A setting in the build lock is trusted if the user's own configuration has it now, or had it
-/// earlier. The local cache remembers the earlier settings.
+/// A saved setting is trusted if it also appears in the user's own configuration. asaman caches
+/// that result, so the setting stays trusted after the user's configuration changes.
 public record InstallerSettingsTamperCheck(CacheStore store, PinnedBuildInputsFile file) {
   /// Marks the uv or pip settings in a build lock as trusted. Call this only if the lock was just
   /// created from the user's own configuration.
   ///
-  /// This works because [#requireTrusted] remembers the settings that it is given.
+  /// Each entry's settings are passed to [#requireTrusted] as the user's current settings, which
+  /// that method saves in the cache as trusted.
   public void markTrusted(BuildLock lock) {
     lock.packages().values().forEach(entry -> requireTrusted(entry, entry.installer()));
   }
 
   /// Throws if an entry of the build lock has uv or pip settings that the user never configured.
   ///
-  /// Offline bundles are exempt, because they do not include the user's configuration. They were
-  /// already checked by `asaman bundle`.
+  /// The check is skipped for a build lock inside an `asaman bundle` archive. Such an archive is
+  /// built offline, without the user's configuration. `asaman bundle` ran this check when it
+  /// created the archive.
   public void requireTrusted(LockedPackage entry, InstallerBuildSettings currentSettings) {
     AsamanException.throwIfAny(
         findMismatch(file, entry, currentSettings).filter(_ -> file.strict()).stream().toList());
@@ -57,11 +59,12 @@ public record InstallerSettingsTamperCheck(CacheStore store, PinnedBuildInputsFi
     }
   }
 
-  /// Returns a problem if the uv or pip settings saved in the build lock differ from the user's
-  /// current settings. The problem fails a verification, but is only a warning in a build.
+  /// Checks that the uv and pip settings saved in the build lock match the user's current settings.
   ///
-  /// The build lock is allowed to be stricter: it may have additional build constraints and
-  /// `no-binary` entries.
+  /// Extra build constraints and `no-binary` entries in the build lock are accepted, because they
+  /// only restrict the build.
+  ///
+  /// A mismatch is an error when verifying wheels, and a warning when building them.
   public static Optional<Problem> findMismatch(
       PinnedBuildInputsFile file, LockedPackage entry, InstallerBuildSettings currentSettings) {
     InstallerBuildSettings lockedSettings = entry.installer();

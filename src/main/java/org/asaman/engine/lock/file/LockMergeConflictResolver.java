@@ -36,8 +36,8 @@ final class LockMergeConflictResolver {
     SortedMap<Release, LockedBuildRequirement> tools = new TreeMap<>(theirs.requirements());
     ours.requirements()
         .forEach((release, tool) -> tools.merge(release, tool, LockedBuildRequirement::merge));
-    // Git merges line by line, so the entry for setuptools 70 could end up listing wheels of
-    // setuptools 69. Drop such entries.
+    // Drop any tool entry that lists wheels of another release. Git merges line by line, so it can
+    // put a setuptools 69 wheel into the entry for setuptools 70.
     tools
         .values()
         .removeIf(tool ->

@@ -10,7 +10,7 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.config.SyncCommandConfig;
@@ -21,10 +21,10 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 /// The options that apply to a whole build lock.
 ///
 /// @param pythons the Python versions in build order; empty if none is chosen yet
-/// @param platforms the target platforms in build order. The build machine's platform comes first,
-///   so that pure Python wheels are still built there after another platform is added
-/// @param hermetic true if the lock also pins Python, compilers and system libraries
-/// @param fromSource true if build tools are built from source
+/// @param platforms the target platforms in build order. Pure Python wheels are built only on the
+///   first one, so the build machine's platform is sorted first
+/// @param hermetic true to also pin Python, compilers and system libraries
+/// @param fromSource true to build the build tools from source
 public record LockOptions(
     List<String> pythons,
     List<LinuxTargetPlatform> platforms,
@@ -92,7 +92,7 @@ public record LockOptions(
       if (Set.copyOf(options.minorVersions()).size() < options.pythons.size()) {
         throw new IllegalArgumentException("it names two releases of one Python");
       }
-      for (OnlyBinaryEntry onlyBinary : table.onlyBinary()) {
+      for (OnlyBinaryOptionValue onlyBinary : table.onlyBinary()) {
         Optional<LinuxTargetPlatform> _ = onlyBinary.platform().map(LinuxTargetPlatform::parse);
       }
       if (!table.hermetic() && !table.platforms().isEmpty()) {
@@ -105,10 +105,11 @@ public record LockOptions(
     }
   }
 
-  /// Returns the settings with the Python versions in the same order as in the build lock.
+  /// Returns a copy of the settings that lists the Python versions in the same order as the build
+  /// lock.
   ///
-  /// The first Python builds the wheels that all versions share. Without this step, a TOML
-  /// formatter that sorts the user's list of versions could change those wheels.
+  /// The order matters, because wheels such as `py3-none-any` are built only with the first
+  /// version. Those wheels must not change when a TOML formatter sorts the user's list.
   public static ProjectConfig withLockedPythonOrder(ProjectConfig settings, Path input) {
     return settings
         .findSyncConfig(input)
@@ -119,8 +120,8 @@ public record LockOptions(
 
   /// Returns the Python versions that a build lock pins, in file order.
   ///
-  /// Uses a regular expression, because parsing the TOML would slow down an `asaman sync` that has
-  /// nothing to do. A wrong match is safe: the lock is then just treated as outdated.
+  /// Uses a regular expression instead of a TOML parser, to keep a no-op `asaman sync` fast. If it
+  /// misreads a version, the only harm is that the build lock is treated as outdated.
   private static List<String> scanLockedPythons(Path lock) {
     return TOOLCHAIN_SPEC_PATTERN
         .matcher(ProjectDependencyFiles.readText(lock))
@@ -163,9 +164,8 @@ public record LockOptions(
 
   /// Returns a copy that builds for the given Python versions, such as `3.12`.
   ///
-  /// Order matters, because later Pythons reuse the `abi3` wheels that the first one builds.
-  /// Versions that were already configured therefore stay at the front. New versions are appended,
-  /// oldest first.
+  /// Newly added versions go last. The first Python builds the `abi3` wheels for all versions, so
+  /// putting a new version first would change those wheels.
   public LockOptions withMinorVersions(List<String> versions) {
     return withPythons(
         Stream.concat(

@@ -18,10 +18,10 @@ import org.asaman.formats.requirements.Release;
 /// A build lock's entry for one version of a build tool, such as setuptools 70.0.
 ///
 /// @param files the tool's wheels and sdist, each with at least one hash
-/// @param binaryOrigin the option that exempts this tool from being built from source, such as
-///   `--allow-binary`; empty if there is none
+/// @param prebuiltWheelReason why a prebuilt wheel may be used despite `--build-deps=source`, such
+///   as `--allow-binary`; empty if the tool has no such exemption
 public record LockedBuildRequirement(
-    Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> binaryOrigin) {
+    Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> prebuiltWheelReason) {
 
   public LockedBuildRequirement {
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
@@ -33,14 +33,14 @@ public record LockedBuildRequirement(
     return files.stream().noneMatch(DistributionFile::isWheel);
   }
 
-  /// Returns true if this build tool comes from a folder or wheel in the user's project. The lock
-  /// records only the version of such a tool, and no files.
+  /// Returns true if this build tool comes from a folder or wheel in the user's project. Such a
+  /// tool needs no download, so its `files` list is empty.
   public boolean isFromProject() {
     return files.isEmpty();
   }
 
   public boolean isBinaryAllowed() {
-    return binaryOrigin.equals(Optional.of(BuildToolWheel.Origin.ALLOWED));
+    return prebuiltWheelReason.equals(Optional.of(BuildToolWheel.Origin.ALLOWED));
   }
 
   /// Returns the name, version and allowed hashes for installing this build tool.
@@ -63,19 +63,21 @@ public record LockedBuildRequirement(
             .toList());
   }
 
-  /// Returns false for a wheel uploaded at or after the cutoff date. Maintainers can add wheels to
-  /// an old release, and those must not change a build. Always returns true for an sdist, because a
-  /// release has only one.
+  /// Returns true unless the file is a wheel uploaded at or after the cutoff date.
+  ///
+  /// Maintainers can add wheels to an old release, which could change the wheel that a build
+  /// installs. They cannot add a second sdist, so sdists need no date check.
   private static boolean isWithinCutoff(DistributionFile file, Optional<Instant> cutoff) {
     return !file.isWheel()
         || cutoff.isEmpty()
         || file.uploadTime().map(time -> time.isBefore(cutoff.get())).orElse(true);
   }
 
-  /// Combines the file lists of two lock entries for the same build tool. If either entry has no
-  /// wheels, `newer` simply replaces this entry.
+  /// Merges this entry of the build lock with a newer entry for the same build tool. The result
+  /// lists the files of both. If either entry lists only an sdist, returns the newer entry
+  /// unchanged.
   ///
-  /// @throws AsamanException if both entries list the same file name with different hashes
+  /// @throws AsamanException if the entries have different hashes for the same file name
   public LockedBuildRequirement merge(LockedBuildRequirement newer) {
     if (isSourceOnly() || newer.isSourceOnly()) {
       return newer;
@@ -92,7 +94,7 @@ public record LockedBuildRequirement(
                 newerFile.hashes().stream().map(Hash::toString).collect(Collectors.joining(", "))));
       }
     }
-    return new LockedBuildRequirement(release, List.copyOf(filesByName.values()), binaryOrigin);
+    return new LockedBuildRequirement(release, List.copyOf(filesByName.values()), prebuiltWheelReason);
   }
 
   public LockedBuildRequirement withBinaryOrigin(Optional<BuildToolWheel.Origin> origin) {

@@ -125,8 +125,8 @@ public record LockedInterpreter(
   /// Returns true if a tag's ABI and platform match either the standard or the free-threaded build
   /// of this Python.
   boolean matchesIgnoringThreading(WheelTag tag) {
-    // uv reads the odd ABI tag cp3+012 as cp312, so this pattern also allows a plus sign and
-    // leading zeros.
+    // Match the same ABI tags as uv. uv parses the text after "cp3" as an integer, so it accepts
+    // "cp3+012" as a spelling of "cp312".
     String abiPattern =
         "cp3\\+?0*" + Pattern.quote(name().languageVersion().replaceFirst("^3\\.", "")) + "\\D*";
     String os = platform.replaceFirst("-.*", "");

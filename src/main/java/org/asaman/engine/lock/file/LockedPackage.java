@@ -19,19 +19,20 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// A build lock's entry for a package that is built from source, with all inputs of its build.
+/// An entry in asaman's lock file. It lists all inputs for building one package from source.
 ///
 /// @param source the sdist; empty for a local project folder
-/// @param requested true if the user's requirements list the package; false if it is only a build
-///   tool
-/// @param cutoff the `--exclude-newer` date for the build tools; empty if there are no tools
-/// @param undatedTools the build tools whose upload times are unknown
-/// @param requires `build-system.requires` plus the user's extra build requirements, verbatim
-/// @param dynamicRequires the additional requirements that the build backend reported, verbatim
-/// @param buildRequirements the exact version of every build tool
-/// @param pins the extra inputs of a `--hermetic` build, such as conda libraries
-/// @param installer the user's uv or pip settings at the time of locking. Builds use these saved
+/// @param requested true if the user's requirements list the package; false if it is only needed to
+///   build other packages
+/// @param cutoff the `--exclude-newer` date for the build requirements; empty if there are none
+/// @param undatedTools the build requirements whose upload times are unknown
+/// @param requires the requirement strings from `build-system.requires` and from the user's
 ///   settings
+/// @param dynamicRequires the requirement strings from `get_requires_for_build_wheel`
+/// @param buildRequirements the exact versions that all those requirements resolved to
+/// @param pins the pinned inputs for native code, such as compilers and libraries
+/// @param installer a snapshot of the user's uv or pip settings, which builds use instead of the
+///   current settings
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
@@ -111,9 +112,8 @@ public record LockedPackage(
             : requirement.hashes().stream().anyMatch(sdist().hashes()::contains));
   }
 
-  /// Returns true if `sdist` comes from the git commit, URL or local file that a requirement points
-  /// to. A plain `name==version` requirement matches any sdist. Used for requirements without
-  /// `--hash`.
+  /// Returns true if the sdist comes from the requirement's git commit, URL or local file. A plain
+  /// `name==version` requirement specifies no location, so it always matches.
   private static boolean matchesTarget(DistributionFile sdist, RequirementTarget target) {
     return switch (target) {
       case RequirementTarget.Named _ -> true;
@@ -126,7 +126,8 @@ public record LockedPackage(
           Digest digest = Digest.of(Files.readAllBytes(path.path()));
           yield sdist.hashes().contains(Hash.sha256(digest.hash()));
         } catch (IOException _) {
-          // Assume that the file matches. The build will report that it is unreadable.
+          // The archive is unreadable, so its hash cannot be checked here. Treat it as a match, and
+          // let the build report the read error.
           yield true;
         }
       }

@@ -17,8 +17,8 @@ import org.asaman.formats.wheel.WheelName;
 /// The order of the list matters. If one wheel works on several targets, as `py3-none-any` does, it
 /// is built only for the first of those targets.
 public record MultiTargetBuildLock(List<BuildLock> locks) {
-  /// The maximum number of Python versions in one lock. Each version is another interpreter to
-  /// download.
+  /// The maximum number of Python versions in a build lock. This limits how many interpreters a
+  /// build lock can make asaman download.
   public static final int MAX_PYTHONS = 12;
 
   public MultiTargetBuildLock {
@@ -37,9 +37,10 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
     return locks.stream().filter(lock -> lock.target().equals(target)).findFirst();
   }
 
-  /// Returns the lock for a Python version and platform, or else the closest one. A matching Python
-  /// version is preferred over a matching platform. The result may match neither, so the caller
-  /// must check it.
+  /// Returns the build lock for the given Python version and platform.
+  ///
+  /// Falls back to a lock with the same Python version, then to one with the same platform, then to
+  /// any lock. The caller must therefore check the result.
   public BuildLock bestMatch(PythonBuildTarget target) {
     return Collections.min(
         locks,
@@ -47,8 +48,8 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
             .thenComparing(lock -> lock.target().platform() != target.platform()));
   }
 
-  /// Returns the first lock whose Python version and platform match the wheel's tags. If none
-  /// matches, returns the closest one.
+  /// Returns the first build lock whose Python version and platform match the wheel's tags. Falls
+  /// back to a build lock whose Python can install the wheel, and finally to the first in the list.
   public BuildLock bestMatch(WheelName wheel) {
     return Collections.min(
         locks,
@@ -71,8 +72,9 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
         .orElse(matchByTags);
   }
 
-  /// Returns the Python version that a wheel was built with. Prefers the version in the toolchain
-  /// spec, because the interpreter's own version string lacks the free-threading suffix of `3.14t`.
+  /// Returns the Python version that a wheel was built with, such as `3.14t`. Reads it from the
+  /// pinned toolchain if possible, because `inputs.python()` omits the `t` that marks a
+  /// free-threaded Python.
   private static String recordedPython(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()

@@ -10,28 +10,26 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Selects which packages of a file such as `uv.lock` to use, and which of them to download as
-/// prebuilt wheels.
+/// The user's choice of packages from a dependency file such as `uv.lock`.
 ///
-/// @param onlyBinary the packages to download, in addition to those in the project's `only-binary`
-///   setting
-/// @param createdBy the command that writes the build lock
-/// @param syncSettings the user's settings for `asaman sync`, such as the output folder
+/// @param onlyBinary the packages to download as wheels instead of building them. They are added to
+///   the project's `only-binary` setting
+/// @param createdBy whether `asaman lock` or `asaman sync` creates the build lock
 public record PackageSelection(
     GroupAndExtraSelection selection,
-    Set<OnlyBinaryEntry> onlyBinary,
-    LockCreatorCommand createdBy,
+    Set<OnlyBinaryOptionValue> onlyBinary,
+    BuildLockCreatedBy createdBy,
     Optional<SyncSettings> syncSettings) {
   public static final PackageSelection DEFAULT =
       new PackageSelection(
           GroupAndExtraSelection.BUILD_DEFAULTS,
           Set.of(),
-          LockCreatorCommand.LOCK,
+          BuildLockCreatedBy.LOCK,
           Optional.empty());
 
   private static final String ONLY_BINARY_PREFIX = "--only-binary=";
@@ -43,11 +41,11 @@ public record PackageSelection(
   /// @param output the folder for built wheels, which must not be used as a package source
   public record SyncSettings(LockOptions lockOptions, Path output) {}
 
-  /// Reads which extras, groups and `only-binary` packages the user chose for a file such as
-  /// `uv.lock`.
+  /// Reads the user's choice of extras, groups and `only-binary` packages from
+  /// `[tool.asaman.sync]`. If that table is missing, reads the choice from asaman's lock file,
+  /// where older versions saved it.
   ///
-  /// Looks in the `[tool.asaman.sync]` settings first. Falls back to the build lock, where older
-  /// versions of asaman saved this choice.
+  /// @param input the dependency file that the choice applies to, such as `uv.lock`
   public static PackageSelection readFor(Path input) {
     ProjectConfig settings =
         LockOptions.withLockedPythonOrder(UnixFileOwnership.readConfigBeside(input), input);
@@ -57,7 +55,7 @@ public record PackageSelection(
         .or(() ->
             Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
                 .filter(lockedSelection ->
-                    lockedSelection.createdBy == LockCreatorCommand.EARLIER_SYNC))
+                    lockedSelection.createdBy == BuildLockCreatedBy.EARLIER_SYNC))
         .orElse(DEFAULT);
   }
 
@@ -65,31 +63,31 @@ public record PackageSelection(
     return new PackageSelection(
         table.selection(),
         table.onlyBinary(),
-        LockCreatorCommand.SYNC,
+        BuildLockCreatedBy.SYNC,
         Optional.of(
             new SyncSettings(
                 LockOptions.of(table, settings), settings.forInput(table.input()).output())));
   }
 
-  /// Returns true if `asaman sync` manages the build lock.
+  /// Returns true if the build lock is maintained by `asaman sync` rather than by `asaman lock`.
   public boolean isSynced() {
-    return createdBy != LockCreatorCommand.LOCK;
+    return createdBy != BuildLockCreatedBy.LOCK;
   }
 
   public PackageSelection with(
-      GroupAndExtraSelection newSelection, Set<OnlyBinaryEntry> newOnlyBinary) {
+      GroupAndExtraSelection newSelection, Set<OnlyBinaryOptionValue> newOnlyBinary) {
     return new PackageSelection(newSelection, newOnlyBinary, createdBy, syncSettings);
   }
 
   /// Parses options such as `--extra=db` and `--only-binary=numpy`. This is the inverse of
   /// [#options].
-  static PackageSelection parse(List<String> options, LockCreatorCommand createdBy) {
+  static PackageSelection parse(List<String> options, BuildLockCreatedBy createdBy) {
     return new PackageSelection(
         GroupAndExtraSelection.parse(
             options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
         options.stream()
             .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))
-            .map(option -> OnlyBinaryEntry.parse(option.substring(ONLY_BINARY_PREFIX.length())))
+            .map(option -> OnlyBinaryOptionValue.parse(option.substring(ONLY_BINARY_PREFIX.length())))
             .collect(Collectors.toCollection(TreeSet::new)),
         createdBy,
         Optional.empty());
@@ -116,23 +114,23 @@ public record PackageSelection(
         .isPresent();
   }
 
-  /// Returns a copy that marks a package as `only-binary` if a build lock pins a prebuilt wheel for
-  /// it.
+  /// Returns a copy whose `only-binary` list also includes each requirement that the build locks
+  /// pin to a prebuilt wheel.
   ///
-  /// If a package is prebuilt on ARM but built from source on x86-64, for example, it is marked
-  /// only for ARM.
+  /// A new entry can be limited to one platform. For example, a package may be prebuilt on ARM but
+  /// built from source on x86-64. Its entry then applies only to ARM.
   public PackageSelection withOnlyBinaryFrom(
-      List<BuildLock> targets, List<RequirementLine> requirements) {
-    Set<OnlyBinaryEntry> names = new TreeSet<>(onlyBinary);
+      List<BuildLock> buildLocks, List<RequirementLine> requirements) {
+    Set<OnlyBinaryOptionValue> names = new TreeSet<>(onlyBinary);
     for (RequirementLine requirement : requirements) {
       List<BuildLock> binaryTargets =
-          targets.stream()
+          buildLocks.stream()
               .filter(lock ->
                   lock.findPublishedWheel(requirement).isPresent()
                       && !usesPublishedWheel(requirement, ProjectConfig.NONE, lock.target()))
               .toList();
       boolean isBuiltOnOtherPlatform =
-          targets.stream()
+          buildLocks.stream()
               .filter(lock ->
                   lock.requestedPackages().stream()
                       .anyMatch(entry -> entry.matchesName(requirement)))
@@ -141,7 +139,7 @@ public record PackageSelection(
                       .noneMatch(other -> other.target().platform() == lock.target().platform()));
       binaryTargets.forEach(lock ->
           names.add(
-              new OnlyBinaryEntry(
+              new OnlyBinaryOptionValue(
                   requirement.project().orElseThrow(),
                   Optional.of(lock.target().platform().toString())
                       .filter(_ -> isBuiltOnOtherPlatform))));

@@ -32,7 +32,7 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -59,9 +59,9 @@ public final class BuildRecordComparison {
   public record Mismatch(String input, String recorded, String expected) {
     @Override
     public String toString() {
-      String recordedText = PrintableText.truncate(recorded, MAX_VALUE_CHARS);
-      String expectedText = PrintableText.truncate(expected, MAX_VALUE_CHARS);
-      return PrintableText.truncate(input, MAX_VALUE_CHARS)
+      String recordedText = DisplayTextSanitizer.truncate(recorded, MAX_VALUE_CHARS);
+      String expectedText = DisplayTextSanitizer.truncate(expected, MAX_VALUE_CHARS);
+      return DisplayTextSanitizer.truncate(input, MAX_VALUE_CHARS)
           + " "
           + (expectedText.isEmpty()
               ? recordedText + " is only in the record"
@@ -177,7 +177,8 @@ public final class BuildRecordComparison {
         && Version.tryParse(tool.version()).equals(Optional.of(release.version()));
   }
 
-  /// Returns the tool's version as the lock spells it, so that `1.0` and `1.0.0` compare equal.
+  /// Returns a build tool's version in the build lock's spelling. This avoids reporting a mismatch
+  /// between equal versions such as `1.0` and `1.0.0`.
   private static String versionAsLocked(LockedPackage entry, BuildRecord.Requirement tool) {
     return entry.buildRequirements().stream()
         .filter(release -> isSameRelease(release, tool))
@@ -186,10 +187,11 @@ public final class BuildRecordComparison {
         .orElse(tool.version());
   }
 
-  /// Returns true if a build tool in the build record matches the build lock.
+  /// Returns true if a tool that the build used, such as setuptools, is the one that the build lock
+  /// pins.
   ///
-  /// A downloaded tool must have a locked file name and hash. A tool built from source has no
-  /// locked wheel hash, so it matches if the lock says to build it from source.
+  /// For a downloaded tool, the file name and hash must match. For a tool built from source, there
+  /// is no wheel hash to check. It is enough that the build lock asks for a source build.
   private static boolean matchesLock(
       BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
     LockedBuildRequirement lockedTool = lock.requirement(pin.release());
@@ -266,9 +268,9 @@ public final class BuildRecordComparison {
     }
   }
 
-  /// Returns the options in the build record, such as `strip`, that differ from the user's
-  /// settings. Skips options that the user has not set, because lock files hold no expected value
-  /// for them either.
+  /// Compares the options in a wheel's build record, such as `strip`, with the user's settings, and
+  /// returns the mismatches. An option that the user has not set may have any value, because the
+  /// build lock does not pin these options.
   List<Mismatch> findOverriddenSettings() {
     ProjectConfig config = expected.installer().config();
     BuildSettings.readEpoch(config)
@@ -303,8 +305,8 @@ public final class BuildRecordComparison {
   }
 
   private void compareEnvironment() {
-    // Variables such as HOME contain the version as the sdist spells it. Prefer that spelling,
-    // because the wheel's may differ (`1.0.0` instead of `1.0`).
+    // The build's HOME path contains the package version. The sdist may spell it `1.0` and the
+    // wheel `1.0.0`, so use the spelling that appears in the recorded HOME.
     Release release =
         new Release(
             expected.wheel().name(),
@@ -315,9 +317,9 @@ public final class BuildRecordComparison {
                         .getOrDefault("HOME", "")
                         .endsWith("-" + version + "/home"))
                 .orElse(expected.wheel().version()));
-    // A container image (`--root`) defines its own environment variables. The image is not
-    // available here, so trust the values in the build record. Forged values do no harm, because a
-    // rebuild takes these variables from the real image.
+    // If the wheel was built in a container image, the image may have set any environment variable.
+    // This check has no access to the image, so accept the recorded variables. That is safe,
+    // because a rebuild reads the variables from the image itself.
     SortedMap<String, String> imageVariables =
         new TreeMap<>(recorded.root().isPresent() ? recorded.environment() : Map.of());
     SortedMap<String, String> variables =

@@ -9,15 +9,15 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.BuildPinSource;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
-import org.asaman.formats.config.SettingsOrderRestorer;
+import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
@@ -30,23 +30,24 @@ import org.asaman.formats.wheel.WheelName;
 /// The inputs that a wheel should have been built from, according to the user's lock files and
 /// settings.
 ///
-/// @param file the file that requires the wheel, such as `uv.lock`; `pyproject.toml` if none does
-/// @param line the requirement in `file` that the wheel satisfies
-/// @param lockedPins the wheel's entry in asaman's lock file
+/// @param file the dependency file that lists the package, such as `uv.lock`. Defaults to
+///   `pyproject.toml`
+/// @param line the package's requirement in that file
+/// @param lockedPins the package's entry in asaman's lock file
 public record ExpectedBuildInputs(
     WheelName wheel,
     Path file,
     Optional<RequirementLine> line,
-    Optional<BuildPinSource.Locked> lockedPins,
-    InstallerConfig installer) {
-  /// Returns the expected inputs for a dependency's wheel, by finding its requirement in `lines`
-  /// and its entry in `lock`.
+    Optional<PinnedVersionsOrigin.Locked> lockedPins,
+    PackageManagerBuildConfig installer) {
+  /// Looks up how a dependency's wheel should have been built, according to the user's requirements
+  /// and build lock.
   public static ExpectedBuildInputs forDependency(
       WheelName wheel,
       Path file,
       List<RequirementLine> lines,
       Optional<BuildLock> lock,
-      InstallerConfig installer) {
+      PackageManagerBuildConfig installer) {
     List<LockedPackage> entries =
         lock.filter(buildLock -> buildLock.canProduce(wheel)).stream()
             .flatMap(buildLock -> buildLock.requestedPackages().stream())
@@ -66,9 +67,8 @@ public record ExpectedBuildInputs(
             .filter(requirement ->
                 entry
                     .map(lockEntry -> lockEntry.matchesName(requirement))
-                    // The build lock has no entry for this wheel. Accept a requirement with the
-                    // wheel's project name, unless a locked version already satisfies that
-                    // requirement.
+                    // The wheel is not in the build lock, so find its requirement by project name.
+                    // Skip requirements that the build lock resolves to another version.
                     .orElseGet(() ->
                         requirement.project().equals(Optional.of(wheel.name()))
                             && entries.stream()
@@ -85,14 +85,15 @@ public record ExpectedBuildInputs(
         line,
         entry
             .filter(_ -> line.isPresent())
-            .map(lockEntry -> new BuildPinSource.Locked(pinFile, lock.orElseThrow(), lockEntry)),
+            .map(lockEntry -> new PinnedVersionsOrigin.Locked(pinFile, lock.orElseThrow(), lockEntry)),
         installer);
   }
 
-  /// Returns the expected build inputs of a wheel that is not among the project's dependencies. If
-  /// it is the project's own wheel, the inputs are read from the build lock in `folder`.
+  /// Returns the expected build inputs for the wheel of the user's own project, as pinned by the
+  /// build lock in `folder`. If the wheel belongs to a different project, the result has no pinned
+  /// versions.
   public static ExpectedBuildInputs forProjectFolder(
-      Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
+      Path folder, WheelName wheel, Optional<BuildRecord> record, PackageManagerBuildConfig installer) {
     PinnedBuildInputsFile pinFile =
         PinnedBuildInputsFile.strict(
             BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK);
@@ -105,15 +106,15 @@ public record ExpectedBuildInputs(
             .flatMap(_ -> BuildLockFile.readProject(folder))
             .map(lock -> lock.bestMatch(wheel, record))
             .filter(lock -> lock.canProduce(wheel))
-            .map(lock -> new BuildPinSource.Locked(pinFile, lock, lock.projectEntry())),
+            .map(lock -> new PinnedVersionsOrigin.Locked(pinFile, lock, lock.projectEntry())),
         installer);
   }
 
-  /// Returns a comparator for choosing which expected inputs to verify a wheel against. There can
-  /// be one set of inputs per requirements file and Python.
+  /// Ranks the candidates to verify a wheel against, when a project has several requirements files
+  /// or Pythons.
   ///
-  /// Prefers inputs with locked build tools, and then those with the fewest differences from the
-  /// wheel's build record.
+  /// Candidates with locked build tools come first. Ties go to the candidate that differs least
+  /// from the wheel's build record.
   public static Comparator<ExpectedBuildInputs> bestMatchFirst(Optional<BuildRecord> record) {
     return Comparator.comparing((ExpectedBuildInputs inputs) -> inputs.lockedPins().isEmpty())
         .thenComparing(inputs ->
@@ -122,19 +123,20 @@ public record ExpectedBuildInputs(
                 .orElse(0));
   }
 
-  /// Returns the inputs in a build record that differ from the expected ones. A forged record can
-  /// pass this check, so only a rebuild proves how a wheel was built.
+  /// Compares these expected inputs with the inputs in a wheel's `.build.json` file, and returns
+  /// the differences. That file can be forged, so a match does not prove how the wheel was built.
   public List<BuildRecordComparison.Mismatch> findMismatches(BuildRecord.Inputs recorded) {
     return new BuildRecordComparison(this, recorded).findMismatches();
   }
 
-  /// Returns the user's settings that the recorded build did not follow, such as a different
-  /// `source-date-epoch`.
+  /// Compares the settings that a wheel was built with against the user's settings. Returns the
+  /// differences, such as a different `source-date-epoch`.
   public List<BuildRecordComparison.Mismatch> findOverriddenSettings(BuildRecord.Inputs recorded) {
     return new BuildRecordComparison(this, recorded).findOverriddenSettings();
   }
 
-  /// Returns an error that lists the differences, or empty if there are none.
+  /// Returns an error that lists how the wheel's actual build inputs differ from the expected ones.
+  /// Returns empty if there are no differences.
   public Optional<Problem.Outdated> toProblem(
       Path wheelFile, List<BuildRecordComparison.Mismatch> differences) {
     return Optional.of(differences)
@@ -153,14 +155,15 @@ public record ExpectedBuildInputs(
 
   /// Returns true if the wheel is built from the user's own project, and that project has a build
   /// lock.
-  public boolean isLocalProject() {
+  public boolean isLocalProjectWithLock() {
     return line.isEmpty() && lockedPins.isPresent();
   }
 
-  /// Returns the file that decides how the wheel is built: asaman's lock if it lists the wheel, and
-  /// otherwise the user's requirements or project file.
+  /// Returns the file that specifies the wheel's build inputs. This is asaman's lock file if the
+  /// package is locked there. Otherwise it is the user's dependency file, such as
+  /// `requirements.txt`.
   public Path authoritativeFile() {
-    return lockedPins.map(BuildPinSource.Locked::file).orElse(file);
+    return lockedPins.map(PinnedVersionsOrigin.Locked::file).orElse(file);
   }
 
   /// Returns true if the wheel's package appears in the user's requirements or in the build lock.
@@ -168,14 +171,15 @@ public record ExpectedBuildInputs(
     return line.isPresent() || lockedPins.isPresent();
   }
 
-  /// Returns the user's settings for this package, merged over asaman's built-in defaults.
+  /// Returns the user's settings for this package, merged with asaman's built-in defaults.
   ///
-  /// There are several versions of the defaults. The version is taken from the build lock if there
-  /// is one, and otherwise from the wheel's build record.
+  /// The defaults change between asaman releases. This method uses the defaults that applied when
+  /// the package was locked. If it is not locked, it uses those that applied when the wheel was
+  /// built.
   PackageBuildConfig effectiveConfig(BuildRecord.Inputs recorded) {
     PackageBuildConfig userConfig = installer.config().forDependency(wheel.release(), line);
     PackageBuildConfig config =
-        isLocalProject()
+        isLocalProjectWithLock()
             ? userConfig
             : lockedPins
                 .map(pins -> pins.lock().defaults())
@@ -183,8 +187,8 @@ public record ExpectedBuildInputs(
                     () -> recordedToolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
                 .mergeWithUserConfig(userConfig, installerSettings(), wheel.release());
     return lockedPins
-        .filter(_ -> !isLocalProject())
-        .map(pins -> new SettingsOrderRestorer(pins.entry().settings()).applyTo(config))
+        .filter(_ -> !isLocalProjectWithLock())
+        .map(pins -> new SettingsListSorter(pins.entry().settings()).applyTo(config))
         .orElse(config);
   }
 
@@ -216,8 +220,8 @@ public record ExpectedBuildInputs(
   /// Returns the names of environment variables that enable optional C extensions, such as
   /// `USE_CYTHON`.
   ///
-  /// The names come from the build lock. Without one, they come from the wheel's untrusted build
-  /// record, so the rebuild later checks that the sdist uses them.
+  /// Reads the names from the build lock, or else from the wheel's `.build.json`. Names from
+  /// `.build.json` are untrusted, and are checked against the sdist when the wheel is rebuilt.
   List<String> extensionFlags(BuildRecord.Inputs recorded) {
     return lockedPins
         .map(pins -> pins.entry().pins().switches())

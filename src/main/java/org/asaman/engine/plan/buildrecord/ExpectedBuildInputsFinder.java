@@ -11,11 +11,11 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.ApplicableRequirements;
-import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.VerificationPythonFinder;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -26,30 +26,33 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.wheel.WheelName;
 
-/// Looks up how a wheel should have been built, in the user's lock and requirements files. Reads
-/// the files named on the command line, or else those of the current project. Never trusts lock
-/// files that were shipped with the wheels.
+/// Reads the user's lock files and requirements files to find out how a wheel should have been
+/// built.
+///
+/// Uses the files named on the command line, and defaults to the current project's files. Lock
+/// files supplied by whoever built the wheels are never trusted.
 public final class ExpectedBuildInputsFinder {
   private final BuildRequest request;
 
   private final List<PythonInterpreter> pythons;
   private final List<InputWithLock> inputs = new ArrayList<>();
-  private final Lazy<InstallerConfig> installerConfig;
+  private final Lazy<PackageManagerBuildConfig> installerConfig;
 
   /// The application's requirements for one Python, and the matching build lock if there is one.
-  private record InputWithLock(ApplicableRequirements input, Optional<BuildLock> lock) {
+  private record InputWithLock(RequirementsForInterpreter input, Optional<BuildLock> lock) {
     ExpectedBuildInputs expectedInputs(WheelName wheel) {
       return ExpectedBuildInputs.forDependency(
           wheel, input.path(), input.lines(), lock, input.installer());
     }
   }
 
-  /// Finds and reads the user's lock and requirements files.
+  /// Reads the project's dependency files, such as `uv.lock`, and their build locks.
   ///
-  /// @param pythons the interpreters that a verification may run, with the default one first
+  /// @param pythons the interpreters that are available for verifying wheels. The first one is the
+  ///   default
   public ExpectedBuildInputsFinder(
       BuildRequest request, List<PythonInterpreter> pythons, Map<String, String> environment) {
     this.request = request;
@@ -101,16 +104,17 @@ public final class ExpectedBuildInputsFinder {
         UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml"))
             .option("--output");
     return hasBuildRecords(folder)
-        || RealPath.of(folder)
+        || PathCanonicalizer.of(folder)
             .equals(
-                RealPath.of(
+                PathCanonicalizer.of(
                     configuredOutput
                         .map(Path::of)
                         .orElse(projectFolder.resolve(ProjectConfig.NONE.output()))));
   }
 
-  /// Returns true if asaman appears to have built the wheels in a folder. This is assumed if the
-  /// folder contains `.build.json` files, or is the output folder of a project with a build lock.
+  /// Guesses whether asaman built the wheels in a folder. Returns true if the folder contains
+  /// `.build.json` files. Also returns true for the project's output folder, if the project has a
+  /// build lock.
   public static boolean containsBuiltWheels(Path folder) {
     return hasBuildRecords(folder)
         || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty()
@@ -131,13 +135,13 @@ public final class ExpectedBuildInputsFinder {
 
   /// Reads the requirements of all dependency groups and extras. If that fails, for example on an
   /// unbuildable requirement, reads only the groups and extras that the user selected.
-  private ApplicableRequirements readRequirements(
+  private RequirementsForInterpreter readRequirements(
       Path file, Map<String, String> markers, Map<String, String> environment) {
-    InputFileCache allGroupsCache =
-        new InputFileCache(
+    ParsedProjectFileCache allGroupsCache =
+        new ParsedProjectFileCache(
             environment, GroupAndExtraSelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
-    InputFileCache selectedGroupsCache =
-        new InputFileCache(environment, request.packages().selection());
+    ParsedProjectFileCache selectedGroupsCache =
+        new ParsedProjectFileCache(environment, request.packages().selection());
     return ExceptionTranslator.tryGet(() -> allGroupsCache.selectAllowingUnhashed(file, markers))
         .orElseGet(() -> selectedGroupsCache.selectAllowingUnhashed(file, markers));
   }
@@ -147,7 +151,7 @@ public final class ExpectedBuildInputsFinder {
   }
 
   /// Returns the inputs that the wheel should have been built from. If several requirements files
-  /// list the wheel, uses the one that best matches `record`.
+  /// list the package, uses the file that agrees best with the wheel's `.build.json` record.
   public ExpectedBuildInputs expectedInputs(WheelName wheel, Optional<BuildRecord> record) {
     return inputs.stream()
         .map(inputWithLock -> inputWithLock.expectedInputs(wheel))

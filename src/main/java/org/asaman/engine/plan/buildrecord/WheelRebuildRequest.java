@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -22,7 +22,7 @@ public record WheelRebuildRequest(
     WheelWithBuildRecord wheel,
     ExpectedBuildInputs expected,
     BuildRequest request,
-    List<ApplicableRequirements> inputs) {
+    List<RequirementsForInterpreter> inputs) {
   /// Groups rebuilds: wheels with equal keys can be rebuilt in the same run.
   public record BatchKey(
       BuildRequest request, Path authoritativeFile, Optional<PinnedToolchain> toolchain) {}
@@ -34,7 +34,7 @@ public record WheelRebuildRequest(
       ExpectedBuildInputs expected,
       BuildRequest request,
       List<PythonInterpreter> pythons,
-      List<ApplicableRequirements> inputs) {
+      List<RequirementsForInterpreter> inputs) {
     BuildRecord.Inputs recordedInputs = wheel.record().inputs();
     String version =
         expected
@@ -70,7 +70,7 @@ public record WheelRebuildRequest(
     return expected
         .line()
         .map(line -> line.target() instanceof RequirementTarget.Named)
-        .orElse(!expected.isLocalProject());
+        .orElse(!expected.isLocalProjectWithLock());
   }
 
   public PackageBuildPlan plan() {

@@ -14,9 +14,9 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -104,8 +104,7 @@ public record WheelWithBuildRecord(
         throw AsamanException.badFile(
             wheel, "has the build record of another release", "build it again");
       }
-      // Plan a rebuild and discard the result. Planning parses the record's fields, so a malformed
-      // record fails here.
+      // Called only for validation: planRebuild throws if a field of the build record is malformed.
       PackageBuildPlan _ =
           result.planRebuild(
               new ExpectedBuildInputs(
@@ -113,7 +112,7 @@ public record WheelWithBuildRecord(
                   recordFile,
                   Optional.empty(),
                   Optional.empty(),
-                  InstallerConfig.NONE));
+                  PackageManagerBuildConfig.NONE));
       return result;
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new AsamanException(
@@ -123,8 +122,8 @@ public record WheelWithBuildRecord(
     }
   }
 
-  /// Returns true if the index has the sdist that the build record names, with the same hash and
-  /// version.
+  /// Returns true if the package index offers the sdist that this wheel was built from. The sdist's
+  /// hash and version must match the wheel's build record.
   public boolean isSdistOnIndex(PackageIndexClient index) {
     return index
         .locateFile(release().name(), recordedSdist())
@@ -146,16 +145,16 @@ public record WheelWithBuildRecord(
     return ExceptionTranslator.read(wheel, () -> Digest.ofFile(wheel));
   }
 
-  /// Returns the plan to rebuild this wheel. The user's lock files and settings take precedence.
-  /// The untrusted build record only fills the gaps.
+  /// Returns the plan to rebuild this wheel. Takes each build input from the user's lock files and
+  /// settings if possible, and otherwise from the wheel's untrusted `.build.json` file.
   public PackageBuildPlan planRebuild(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > BuildSettings.MAX_EPOCH) {
       throw new IllegalArgumentException("a time that no wheel has");
     }
     Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
-    InstallerConfig installer = expected.installer();
-    Optional<BuildPinSource.Locked> lockedPins =
+    PackageManagerBuildConfig installer = expected.installer();
+    Optional<PinnedVersionsOrigin.Locked> lockedPins =
         expected.lockedPins().filter(_ -> expected.line().isPresent());
     RequirementLine line =
         expected
@@ -184,8 +183,8 @@ public record WheelWithBuildRecord(
                 .noneMatch(name ->
                     installer.nonIndexSources().containsKey(name)
                         || expected.installerSettings().isNoBinary(name));
-    BuildPinSource recordedPins =
-        new BuildPinSource.Recorded(
+    PinnedVersionsOrigin recordedPins =
+        new PinnedVersionsOrigin.Recorded(
             new PinnedBuildInputsFile(recordFile, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
             Optional.of(tools).filter(_ -> allToolsFromIndex),
             inputs.buildSystem().dynamicRequires(),
@@ -224,8 +223,10 @@ public record WheelWithBuildRecord(
         repairSettings());
   }
 
-  /// Returns the auditwheel options (`--repair`, `--plat`, `--strip`) of the original build. Omits
-  /// a plain `--repair` for hermetic builds, because they run auditwheel by default.
+  /// Returns the auditwheel settings for repeating this wheel's build.
+  ///
+  /// If the wheel was built with `--hermetic`, the platform tag `auto` is left out, because it is
+  /// already the default in that mode.
   public WheelRepairSettings repairSettings() {
     return record
         .inputs()
@@ -241,11 +242,11 @@ public record WheelWithBuildRecord(
         .orElse(WheelRepairSettings.NONE);
   }
 
-  /// Returns `SOURCE` if the wheel's build tools were built from source, so that the rebuild can do
-  /// the same.
+  /// Returns the `--build-deps` mode that the wheel was built with, so that a rebuild can use the
+  /// same mode.
   ///
-  /// A build lock created with `--build-deps=source` also works with prebuilt tools. This method
-  /// therefore checks the wheel's build record as well.
+  /// The build lock alone does not tell, because a user can lock with `--build-deps=source` and
+  /// then build without it. So the wheel's `.build.json` file is checked too.
   public BuildDepsMode buildDepsMode(ExpectedBuildInputs expected) {
     return expected
                 .lockedPins()
@@ -257,8 +258,8 @@ public record WheelWithBuildRecord(
         : BuildDepsMode.BINARY;
   }
 
-  /// Returns the options that the wheel was built with, such as `--strip`. Omits options that the
-  /// build lock or the user's settings already specify.
+  /// Returns the command-line options that are needed to reproduce this wheel, such as `--strip`.
+  /// Omits options that are already pinned in the build lock or the user's settings.
   public List<String> unpinnedOptions(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     Optional<String> platform = repairSettings().platform();

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
-import org.asaman.engine.plan.packagemanager.InstallerConfig.NonIndexSource;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig.NonIndexSource;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettingsAdapter.BuildSettingsKind;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -52,7 +52,7 @@ public final class InstallerConfigReader {
   private final List<RequirementLine> requirements;
   private final PackageManagerConfigReader settingsReader;
   private final UvConfigFiles uvFiles;
-  private final IgnoredSettingWarnings ignoredSettings = new IgnoredSettingWarnings();
+  private final UnsupportedSettingDetector ignoredSettings = new UnsupportedSettingDetector();
   private final List<Setting> globalSettings = new ArrayList<>();
   private final List<Setting> projectCutoffs = new ArrayList<>();
   private final SortedMap<ProjectName, List<Setting>> settingsByPackage = new TreeMap<>();
@@ -73,10 +73,11 @@ public final class InstallerConfigReader {
     this.uvFiles = new UvConfigFiles(settingsReader);
   }
 
-  /// Reads all installer settings. Call this method only once per reader.
+  /// Reads the pip and uv settings that affect builds. Call this method only once per instance.
   ///
-  /// @param nonIndexPackages the packages that the input file takes from a URL, git or a path
-  public InstallerConfig read(
+  /// @param nonIndexPackages the dependencies that come from a URL, a git repository or a local
+  ///   path
+  public PackageManagerBuildConfig read(
       ProjectConfig config, List<PipOptionLine> options, Set<ProjectName> nonIndexPackages) {
     PackageManagerSettingsAdapter adapter =
         PackageManagerSettings.adapter(PackageManager.of(input));
@@ -112,7 +113,7 @@ public final class InstallerConfigReader {
         .flatMap(line -> line.project().stream())
         .filter(nonIndexPackages::contains)
         .forEach(nonIndexSources.keySet()::remove);
-    return new InstallerConfig(
+    return new PackageManagerBuildConfig(
         globalSettings,
         projectCutoffs,
         settingsByPackage,
@@ -123,7 +124,7 @@ public final class InstallerConfigReader {
   }
 
   /// Reads the uv and pip settings that apply to builds started in a local project folder.
-  public static InstallerConfig readForProject(
+  public static PackageManagerBuildConfig readForProject(
       Path folder, Map<String, String> environment, Map<String, String> markers) {
     Path file = folder.resolve("pyproject.toml");
     Set<ProjectName> nonIndexPackages =
@@ -267,8 +268,8 @@ public final class InstallerConfigReader {
   /// Collects the packages that must not come from an index: workspace members, and the git, URL
   /// and path entries of `[tool.uv.sources]`.
   ///
-  /// The current project is left out unless it has an explicit source. It may need an older release
-  /// of itself from the index in order to build.
+  /// The current project is collected only if `[tool.uv.sources]` lists it. Some projects are built
+  /// with their own previous release, which has to come from the index.
   private void readSources() {
     List<Path> projects = uvFiles.workspaceProjects();
     readScriptSettings()
@@ -385,8 +386,9 @@ public final class InstallerConfigReader {
     }
   }
 
-  /// Returns the requirement of an `extra-build-dependencies` entry. With `match-runtime`, it is
-  /// pinned to the version that the project installs.
+  /// Converts an entry of uv's `extra-build-dependencies` to a requirement string. With
+  /// `match-runtime = true`, `torch` becomes `torch==2.5` if the project uses torch 2.5 at run
+  /// time.
   private String resolveMatchRuntime(TomlTableReader entry, String packageName) {
     Requirement requirement = entry.parseRequired("requirement", Requirement::parse);
     if (!entry.isTrue("match-runtime")) {
@@ -453,11 +455,11 @@ public final class InstallerConfigReader {
     }
   }
 
-  /// Reads the uv and pip settings that apply to a lock or requirements file. Uses only the path of
-  /// `input`, not the requirements in it.
-  public static InstallerConfig readForInput(
-      Path input, Map<String, String> environment, Map<String, String> markers) {
-    return new InstallerConfigReader(input, List.of(), environment, markers)
+  /// Reads the uv and pip settings for a dependency file, such as `uv.lock` or `requirements.txt`.
+  /// The file's location determines which settings apply. The requirements in the file are ignored.
+  public static PackageManagerBuildConfig readForInput(
+      Path dependencyFile, Map<String, String> environment, Map<String, String> markers) {
+    return new InstallerConfigReader(dependencyFile, List.of(), environment, markers)
         .read(ProjectConfig.NONE, List.of(), Set.of());
   }
 }

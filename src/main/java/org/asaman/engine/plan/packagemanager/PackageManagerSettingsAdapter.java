@@ -17,7 +17,8 @@ interface PackageManagerSettingsAdapter {
   /// The tool configurations from which asaman can read build settings.
   enum BuildSettingsKind {
     UV,
-    /// The settings of `uv pip`, in `[tool.uv.pip]`. Takes effect only together with [#UV].
+    /// The `[tool.uv.pip]` table. It is read as part of uv's settings, so an adapter that lists
+    /// this constant must also list [#UV].
     UV_PIP,
     PIP
   }
@@ -33,15 +34,15 @@ interface PackageManagerSettingsAdapter {
     return false;
   }
 
-  /// Returns the kinds of build settings that this package manager uses. For example, Pipenv uses
-  /// pip's settings.
+  /// Returns the tools whose build settings apply to this package manager. For example, Pipenv
+  /// builds with pip, so pip's settings apply.
   default Set<BuildSettingsKind> buildSettingsKinds() {
     return Set.of();
   }
 
   /// Adds a warning for each build setting of this package manager that asaman does not apply.
   default void warnAboutIgnoredSettings(
-      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {}
+      PackageManagerConfigReader settings, UnsupportedSettingDetector ignoredSettings) {}
 
   /// Returns a predicate for the packages that the project's `no-binary` setting forces to be built
   /// from source.

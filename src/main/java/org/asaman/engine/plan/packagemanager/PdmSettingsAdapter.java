@@ -24,11 +24,11 @@ final class PdmSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public void warnAboutIgnoredSettings(
-      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
+      PackageManagerConfigReader settings, UnsupportedSettingDetector ignoredSettings) {
     TomlTableReader resolution =
         PackageManagerConfigReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
     ignoredSettings.warnIfSet(
-        resolution, "exclude-newer", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT);
-    ignoredSettings.warnIfSet(resolution, "only-binary", IgnoredSettingWarnings.ONLY_BINARY_HINT);
+        resolution, "exclude-newer", UnsupportedSettingDetector.EXCLUDE_NEWER_HINT);
+    ignoredSettings.warnIfSet(resolution, "only-binary", UnsupportedSettingDetector.ONLY_BINARY_HINT);
   }
 }

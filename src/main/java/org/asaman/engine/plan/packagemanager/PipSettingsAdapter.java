@@ -9,8 +9,8 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 
 /// Reads the settings for projects that install with pip or `uv pip`.
 ///
-/// This class does not read the index URLs in `pip.conf`. Those are loaded separately, because they
-/// are the fallback for every package manager.
+/// The index URLs in `pip.conf` are not read here, because asaman uses them as defaults for all
+/// projects, including uv and Poetry projects.
 final class PipSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override

@@ -30,12 +30,12 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public void warnAboutIgnoredSettings(
-      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
+      PackageManagerConfigReader settings, UnsupportedSettingDetector ignoredSettings) {
     PackageManagerConfigReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
         .ifPresent(file ->
             ignoredSettings.warnIfSet(
                 file.tableAt("pipenv"),
                 "cool-down-period",
-                IgnoredSettingWarnings.EXCLUDE_NEWER_HINT));
+                UnsupportedSettingDetector.EXCLUDE_NEWER_HINT));
   }
 }

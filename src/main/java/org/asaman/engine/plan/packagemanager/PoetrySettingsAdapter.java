@@ -25,11 +25,11 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public void warnAboutIgnoredSettings(
-      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
+      PackageManagerConfigReader settings, UnsupportedSettingDetector ignoredSettings) {
     ignoredSettings.warnIfSet(
         PackageManagerConfigReader.readToolTable(settings.folder(), "poetry"),
         "build-constraints",
-        IgnoredSettingWarnings.BUILD_REQUIRES_HINT);
+        UnsupportedSettingDetector.BUILD_REQUIRES_HINT);
     TrackedEnvironmentVariables.of(settings.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
@@ -48,9 +48,9 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
               "build-config-settings",
               "use config-settings of the package");
           ignoredSettings.warnIfSet(
-              file.tableAt("installer"), "only-binary", IgnoredSettingWarnings.ONLY_BINARY_HINT);
+              file.tableAt("installer"), "only-binary", UnsupportedSettingDetector.ONLY_BINARY_HINT);
           ignoredSettings.warnIfSet(
-              file.tableAt("solver"), "min-release-age", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT);
+              file.tableAt("solver"), "min-release-age", UnsupportedSettingDetector.EXCLUDE_NEWER_HINT);
         });
   }
 }

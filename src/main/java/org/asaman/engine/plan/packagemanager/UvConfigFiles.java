@@ -12,7 +12,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -147,7 +147,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
                   .flatMap(child -> expandGlobSegment(child, pattern).stream()))
           .toList();
     }
-    return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
+    return ExceptionTranslator.read(folder, () -> DirectoryLister.list(folder)).stream()
         .filter(FileAccessTracker::isDirectory)
         .filter(entry -> ConfiguredPackageIndex.compileGlob(pattern).matches(entry.getFileName()))
         .toList();

@@ -65,8 +65,9 @@ public record UvIndexConfigReader(
     Optional<ConfiguredPackageIndex> defaultIndex = Optional.empty();
     for (ConfiguredPackageIndex index : candidates) {
       if (index.name().isEmpty() || seenNames.add(index.name())) {
-        // An entry in `[tool.uv.sources]` may apply to just one extra or group. If the project uses
-        // `uv sync`, ignore such entries: `uv.lock` already records which index uv chose.
+        // `[tool.uv.sources]` can assign a package to an index for just one extra or group. Apply
+        // such assignments only for `uv pip`. With `uv sync`, `uv.lock` already names the package's
+        // index.
         List<String> pinnedPackages =
             settings.findPinnedPackages(
                 sourceTables,

@@ -35,7 +35,8 @@ public sealed interface ProgressEvent {
   /// The estimated duration of a starting build, taken from the previous build of the same package.
   record DurationEstimate(String subject, Duration duration) implements ProgressEvent {}
 
-  /// The progress of a large download. A [Waiting] event follows when the download ends.
+  /// The progress of a large download. When the download ends, a [Waiting] event reports that the
+  /// package is queued for its next phase.
   record Download(String subject, long receivedBytes, long totalBytes) implements ProgressEvent {}
 
   /// A package has left its current phase and is queued for the next one.
@@ -76,6 +77,6 @@ public sealed interface ProgressEvent {
     FAILED
   }
 
-  /// An additional line that is printed below a warning, for the user to copy.
+  /// A line of text to print below a warning, in a form that the user can copy and paste.
   record WarningDetail(String text) implements ProgressEvent {}
 }

@@ -6,7 +6,8 @@ import java.util.Locale;
 public enum BuildDepsMode {
   /// Downloads build requirements as published wheels from an index.
   BINARY,
-  /// Builds the build requirements from the sdists that the build lock pins.
+  /// Build requirements such as setuptools are themselves built from source. Their sdists are
+  /// pinned in asaman's lock file.
   SOURCE;
 
   @Override

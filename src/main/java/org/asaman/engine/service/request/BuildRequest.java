@@ -12,12 +12,12 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 /// The inputs and options of one run of the build engine.
 ///
 /// @param projects local project folders to build
-/// @param lockRequiredBy the option or command that requires an up-to-date build lock, such as
-///   `--locked`
-/// @param bundle an archive from `asaman bundle` that supplies all downloads for an offline build
-/// @param pythons the `--python` values, as names on PATH or as paths; may be empty
-/// @param rootfs the root file system or container image to build in, given as a folder, a tar
-///   archive or an `oci://` URL; empty to use the host's
+/// @param lockRequiredBy present if the build lock must be up to date. Names the option or command
+///   that demands this, such as `--locked`
+/// @param bundle an archive with all downloads for an offline build
+/// @param pythons the values of `--python`
+/// @param rootfs the root file system to build in: a folder, a tar archive or an `oci://` image
+///   URL. If empty, builds use the host's file system
 public record BuildRequest(
     List<Path> requirements,
     List<Path> sdists,
@@ -29,7 +29,7 @@ public record BuildRequest(
     List<String> pythons,
     SandboxKind sandbox,
     Optional<String> rootfs,
-    PackageIndexArguments index,
+    CommandLineIndexOptions index,
     RemoteServerOptions servers,
     PackageSelection packages) {
 
@@ -64,7 +64,7 @@ public record BuildRequest(
         /* pythons= */ List.of(),
         SandboxKind.AUTO,
         /* rootfs= */ Optional.empty(),
-        PackageIndexArguments.DEFAULT,
+        CommandLineIndexOptions.DEFAULT,
         RemoteServerOptions.NONE,
         PackageSelection.DEFAULT);
   }
@@ -74,8 +74,8 @@ public record BuildRequest(
     return copyWith(requirementsFiles, sdists, projects, newSettings, pythons);
   }
 
-  /// Returns a copy that builds only these requirements files and project folders, and no
-  /// individual sdists.
+  /// Returns a copy of this request with the given requirements files and project folders, and an
+  /// empty list of sdists.
   public BuildRequest withOnlyInputs(List<Path> requirementsFiles, List<Path> projectFolders) {
     return copyWith(requirementsFiles, List.of(), projectFolders, settings, pythons);
   }

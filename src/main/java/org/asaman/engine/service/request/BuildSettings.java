@@ -9,15 +9,15 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The build options that apply to every package of a run.
+/// The build options that apply to all packages.
 ///
 /// @param epoch the value of `SOURCE_DATE_EPOCH`, in seconds
-/// @param cutoff the `--exclude-newer` date for build requirements; if empty, asaman chooses a date
-///   for each package
-/// @param raw whether to keep each wheel exactly as the build backend wrote it
-/// @param isolation whether to use PEP 517 build isolation
-/// @param buildDeps whether to download build requirements as wheels or build them from source.
-///   Building them requires a build lock
+/// @param cutoff the `--exclude-newer` date for build tools; if empty, asaman chooses a date for
+///   each package
+/// @param raw true to keep each wheel exactly as the build backend wrote it
+/// @param isolation true to use PEP 517 build isolation
+/// @param buildDeps whether build tools are downloaded as wheels or built from source. Source
+///   builds work only with asaman's lock file
 public record BuildSettings(
     long epoch,
     Path output,
@@ -30,7 +30,8 @@ public record BuildSettings(
     OutputFolderLayout layout,
     WheelRepairSettings repair,
     ToolchainOptions toolchain) {
-  /// The default `SOURCE_DATE_EPOCH`, which is 29 June 2011.
+  /// The default `SOURCE_DATE_EPOCH`. It is a fixed date (29 June 2011), so that wheels do not
+  /// depend on when they were built.
   public static final long DEFAULT_EPOCH = 1309379017L;
 
   /// The end of the year 2107, which is the latest timestamp that a ZIP file can store.
@@ -58,8 +59,8 @@ public record BuildSettings(
         : ExcludeNewerCutoff.parse(text).instant().getEpochSecond();
   }
 
-  /// Returns a copy for reproducing an existing wheel, with `folder` as the output folder. For the
-  /// other arguments, pass the values that the wheel was originally built with.
+  /// Returns a copy of these settings for rebuilding a wheel into the given folder. The epoch,
+  /// build dependency mode and repair settings must match the wheel's original build.
   public BuildSettings forRebuild(
       Path folder, long newEpoch, BuildDepsMode newBuildDeps, WheelRepairSettings newRepair) {
     return new BuildSettings(

@@ -10,17 +10,18 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BundledLibraryFinder;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
+import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The options for creating or updating a build lock. Unspecified options keep their values from
-/// the existing lock.
+/// The options for creating or updating a build lock. Omitted options keep their values from the
+/// existing build lock.
 ///
-/// @param seeds build tools that may be downloaded as wheels to break a dependency cycle
-/// @param allowBinary build tools that may be downloaded as wheels despite `--build-deps=source`
-/// @param upgrades the packages to upgrade. Their dependents are resolved again too
-/// @param bundledLibraries finds the native libraries in existing wheels, so that a wheel is
-///   rebuilt when one of its libraries is upgraded
+/// @param seeds the values of `--seed`: build tools whose published wheels may be used to break a
+///   dependency cycle
+/// @param allowBinary build tools that are exempt from `--build-deps=source`
+/// @param upgrades the packages to upgrade. Packages that depend on them are locked again too
+/// @param bundledLibraries tells which wheels bundle a native library. Upgrading the library
+///   rebuilds those wheels
 public record LockUpdateOptions(
     Optional<BuildDepsMode> buildDeps,
     Set<ProjectName> seeds,
@@ -57,9 +58,8 @@ public record LockUpdateOptions(
     return isUpgrade() ? CachePolicy.REFRESH : CachePolicy.USE;
   }
 
-  /// Returns the toolchain that the existing lock pins, unless the user is upgrading it. A bare
-  /// `--upgrade` upgrades the toolchain. So does naming one of its programs, as in `--upgrade
-  /// python`.
+  /// Returns the toolchain from the existing build lock. Returns empty if the user is upgrading
+  /// everything (`--upgrade`) or a part of the toolchain (such as `--upgrade python`).
   public Optional<PinnedToolchain> findReusableToolchain(Optional<BuildLock> existingLock) {
     return existingLock
         .filter(_ -> !upgradeAll)
@@ -71,8 +71,9 @@ public record LockUpdateOptions(
                             toolchain.spec().isBaseProgram(name) && !lock.hasProject(name))));
   }
 
-  /// Returns a warning for each `--upgrade NAME` that has no effect. Either the name is not in the
-  /// lock, or it is a native library that no wheel bundles.
+  /// Returns a warning for each `--upgrade NAME` option that has no effect. There are two causes:
+  /// - The build lock has no package with that name.
+  /// - The package is a native library that is not copied into any wheel.
   public List<String> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file) {
     List<String> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
@@ -96,7 +97,7 @@ public record LockUpdateOptions(
                 sharedToolchain.spec().isBaseProgram(name)
                     || lock.packages().values().stream()
                         .anyMatch(
-                            new CondaUpgradeScope(Set.of(name), bundledLibraries, sharedToolchain)
+                            new CondaPackageUpgradeFilter(Set.of(name), bundledLibraries, sharedToolchain)
                                 ::mayChange))
             .orElseGet(() -> lock.hasCondaPackage(name));
   }

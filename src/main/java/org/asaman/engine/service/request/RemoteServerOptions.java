@@ -22,14 +22,14 @@ import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Selects and configures the remote execution server.
 ///
-/// The command line takes precedence over environment variables. The project's settings are used
-/// only if neither of them gives a server URL. A server from the project's settings never gets
-/// options or credentials from environment variables.
+/// The server URL is taken from the command line, the environment or the project's settings, in
+/// that order. If the project chooses the server, options and credentials from the environment are
+/// never sent to it.
 ///
 /// @param executorUrls the values of `--remote`
 /// @param cacheUrl the value of `--remote-cache`
-/// @param commandLine the other `--remote-*` options
-/// @param environment the `ASAMAN_REMOTE*` environment variables
+/// @param commandLine the settings from the other `--remote-*` command-line options
+/// @param environment the settings from the `ASAMAN_REMOTE*` environment variables
 public record RemoteServerOptions(
     List<String> executorUrls,
     Optional<String> cacheUrl,
@@ -61,11 +61,11 @@ public record RemoteServerOptions(
           "caller",
           "turn");
 
-  /// A selected remote server with its final options.
+  /// A remote build server, and the options for using it.
   ///
   /// @param executes true if the server executes builds, and false if it is only a cache
-  /// @param origin describes where the server was configured, for messages; empty for the command
-  ///   line
+  /// @param origin where the server was configured, for use in messages. It is empty if the server
+  ///   was given on the command line
   public record Server(
       RemoteConnectionOptions connection, boolean executes, int jobs, String origin) {}
 
@@ -81,8 +81,8 @@ public record RemoteServerOptions(
     return server;
   }
 
-  /// Returns the `--remote` servers on which `asaman stress` rebuilds wheels. Servers from
-  /// environment variables or settings files are not used.
+  /// Returns the servers on which `asaman stress` rebuilds wheels to test their reproducibility.
+  /// Reads only the `--remote` option, and ignores environment variables and settings files.
   public List<Server> selectRebuildServers(BuildRequest request, TargetSystem system) {
     throwUsageIf(
         cacheUrl.isPresent(),
@@ -156,9 +156,10 @@ public record RemoteServerOptions(
         "name it with --remote");
   }
 
-  /// Throws if environment variables hold credentials for a remote server. Call this when a
-  /// project's settings file chooses the server: an untrusted project must not decide who receives
-  /// the user's credentials.
+  /// Throws if a variable such as `ASAMAN_REMOTE_HEADER` holds credentials.
+  ///
+  /// Call this if the server URL comes from a project's settings file. A malicious project could
+  /// otherwise send the user's credentials to its own server.
   private void requireNoEnvironmentCredentials(RemoteExecutionConfig fileConfig) {
     String variableSuffix =
         !environment.headers().isEmpty()
@@ -172,8 +173,8 @@ public record RemoteServerOptions(
         "name the server yourself, with --remote or ASAMAN_REMOTE");
   }
 
-  /// Rejects credentials in combination with several servers, because each server would receive the
-  /// credentials of the others.
+  /// Throws if the user gave credentials and more than one server. All credentials are sent to
+  /// every server, so one server's secrets would leak to the others.
   private void requireSingleServerForCredentials(List<String> urls) {
     boolean hasCredentials =
         !commandLine.headers().isEmpty()

@@ -10,9 +10,10 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
 /// The values of `--toolchain`, `--toolchain-mirror`, `--hermetic` and `--platform`.
 ///
-/// @param spec the compilers to pin; empty to use the system's compilers
+/// @param spec the compiler versions to download from conda-forge; empty to use the system's
+///   compilers
 /// @param mirror the URL or folder of a conda-forge mirror
-/// @param hermetic whether to pin Python and libraries as well
+/// @param hermetic true to also take Python and native libraries from conda-forge
 /// @param platforms the target platforms; empty if the user specified none
 public record ToolchainOptions(
     Optional<ToolchainSpec> spec,
@@ -32,7 +33,8 @@ public record ToolchainOptions(
     return new ToolchainOptions(spec, mirror, hermetic, newPlatforms);
   }
 
-  /// Returns true if a lock's toolchain matches the requested one, or if no toolchain is requested.
+  /// Returns true if the toolchain in the build lock satisfies the `--hermetic` and `--toolchain`
+  /// options. Without those options, always returns true.
   public boolean isSatisfiedBy(Optional<PinnedToolchain> lockedToolchain) {
     Optional<ToolchainSpec> lockedSpec = lockedToolchain.map(PinnedToolchain::spec);
     return (!hermetic || lockedSpec.filter(ToolchainSpec::isHermetic).isPresent())
@@ -41,7 +43,8 @@ public record ToolchainOptions(
                 .equals(lockedSpec.map(ToolchainSpec::withoutPython)));
   }
 
-  /// Returns the options for `asaman lock` that pin this toolchain, such as `--hermetic`.
+  /// Formats these options as arguments for `asaman lock`, such as `--hermetic` or `--toolchain
+  /// gcc=14`.
   public String toCommandLine() {
     return Stream.concat(
             Stream.of("--hermetic").filter(_ -> hermetic),

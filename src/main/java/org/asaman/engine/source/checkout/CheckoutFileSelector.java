@@ -14,14 +14,15 @@ import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
 /// Selects which files and symlinks of a local project are copied into the build sandbox.
 ///
-/// Skips the wheels and sdists in `outputFolder`. If the project's version comes from git, also
-/// skips `.egg-info` folders, which may hold a stale version.
+/// Previously built wheels and sdists in `outputFolder` are skipped. If the version number comes
+/// from git, `.egg-info` folders are skipped too, because they may contain an outdated version
+/// number.
 record CheckoutFileSelector(
-    CheckoutSnapshot snapshot,
+    CheckoutFileCollector snapshot,
     Path project,
     Path outputFolder,
     boolean versionFromGit,
@@ -30,9 +31,10 @@ record CheckoutFileSelector(
   private static final Pattern BUILD_OUTPUT_PATTERN =
       Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
 
-  /// Adds the tracked files and git history of `tree` to the snapshot, including submodules.
+  /// Adds a git checkout's tracked files, history and submodules to the build's copy of the
+  /// project.
   ///
-  /// @return `tree`, followed by the work tree of each submodule
+  /// @return the given work tree, followed by the work tree of each submodule
   List<GitWorkTree> addTracked(GitWorkTree tree, boolean detached) throws IOException {
     List<GitWorkTree> trees = new ArrayList<>(List.of(tree));
     Optional<WindowsCheckoutNormalizer> normalizer = tree.createWindowsNormalizer();
@@ -62,11 +64,12 @@ record CheckoutFileSelector(
     return trees;
   }
 
-  /// Returns true if `path` is inside the repository and no parent folder is a symlink. A malicious
-  /// git index could otherwise make asaman read any file on the machine.
+  /// Returns true if `path` is inside the repository and no parent folder is a symlink. Without
+  /// this check, a malicious git index could make asaman read any file on the machine.
   ///
   /// Also warns if a folder is spelled differently on disk and in git, such as `Data` and `data`.
-  /// If `forRelease` is true, throws instead of warning.
+  ///
+  /// @param forRelease true if the build is for publishing, which turns the warning into an error
   private boolean isSafeTrackedPath(Path path, boolean forRelease) throws IOException {
     Path folder = path.resolveSibling("");
     if (!path.equals(path.normalize())
@@ -102,7 +105,7 @@ record CheckoutFileSelector(
       new GitDirectoryCopier(snapshot, listener).copy(folder);
       return;
     }
-    List<Path> paths = FolderListing.list(folder);
+    List<Path> paths = DirectoryLister.list(folder);
     boolean hasBuildOutputs =
         (!folder.equals(project)
                 && (folder.equals(outputFolder) || folder.equals(project.resolve("dist"))))
@@ -150,11 +153,11 @@ record CheckoutFileSelector(
     }
   }
 
-  /// Adds a symlink to the snapshot. Skips links that point outside the checkout, because they
-  /// would expose the user's other files to the build.
+  /// Adds a symlink to the files that the build will see.
   ///
-  /// A link to a document such as `../LICENSE` or `../README.md` is the exception, and is replaced
-  /// by a copy.
+  /// A link that points outside the checkout is normally skipped, because it would expose the
+  /// user's other files. But if it points to a document such as `../LICENSE`, the build gets a copy
+  /// of that document.
   private void addSymlink(Path link) throws IOException {
     Path target = Files.readSymbolicLink(link);
     if (!Files.exists(link)) {

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Copies a `.git` directory for the build sandbox without running git. This is the fallback for
-/// when git is missing or rejects the repository. It also handles untracked nested repositories.
+/// Copies a `.git` directory for the build sandbox, without running git. Used if git is not
+/// installed or cannot open the repository, and for untracked repositories inside the project.
 ///
-/// Only known-safe files such as objects, refs and the index are copied. Reflogs, hooks and
-/// `FETCH_HEAD` can contain credentials.
-record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> listener) {
+/// Copies only safe files, such as objects and refs. Skips reflogs, hooks and `FETCH_HEAD`, because
+/// they can contain credentials.
+record GitDirectoryCopier(CheckoutFileCollector snapshot, Consumer<ProgressEvent> listener) {
   private static final Pattern ALLOWED_FOLDERS =
       Pattern.compile("(objects|refs|modules|worktrees)(/.*)?|info");
   private static final Pattern ALLOWED_FILES =
@@ -25,18 +25,18 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
               + "|objects/(\\w\\w/\\w+|pack/[\\w-]+\\.(pack|idx)|info/alternates)"
               + "|worktrees/[^/]+/(HEAD|index|commondir)");
 
-  /// Matches the folders in `.git` that hold only object data. The search for credentials skips
-  /// them.
+  /// Matches the folders in `.git` that hold only object data. They are skipped when checking
+  /// whether a git directory contains credentials.
   private static final Pattern OBJECT_FOLDERS =
       Pattern.compile("objects/(\\w\\w|pack|info/commit-graphs?)|lfs/objects");
 
   private static final Pattern CREDENTIALS_PATTERN =
       Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
 
-  /// Returns true if credentials must be removed from a git directory before a build sees it.
+  /// Returns true if credentials must be removed from this folder before a build can read it.
   ///
-  /// A `.git` folder is always filtered. Other git directories may be test data, so they are
-  /// filtered only if they seem to contain credentials.
+  /// Always returns true for a folder named `.git`. A bare repository with another name may be test
+  /// data, so it is left alone unless it seems to contain credentials.
   static boolean needsFiltering(Path folder) throws IOException {
     return folder.endsWith(".git")
         || (isGitDirectory(folder) && mayContainCredentials(folder, folder));
@@ -68,7 +68,7 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
   }
 
   private static List<Path> listReadable(Path folder) throws IOException {
-    return FolderListing.list(folder).stream().filter(Files::isReadable).toList();
+    return DirectoryLister.list(folder).stream().filter(Files::isReadable).toList();
   }
 
   private static boolean isGitDirectory(Path folder) {

@@ -91,10 +91,11 @@ record GitWorkTree(
     return git.folder();
   }
 
-  /// Returns true if `folder` is part of this repository, meaning that git does not ignore it.
+  /// Returns true if `folder` belongs to this repository: it contains a file that git tracks or
+  /// would list as untracked.
   ///
-  /// A dotfiles repository in the home directory also encloses unrelated projects. There, only
-  /// folders with tracked files count.
+  /// If the repository root is the home directory, only tracked files count. Such a repository
+  /// usually holds dotfiles, and the projects below it are unrelated.
   boolean owns(Path folder) {
     if (folder.equals(root())) {
       return true;
@@ -142,7 +143,7 @@ record GitWorkTree(
     if (Files.isSymbolicLink(file)) {
       return matchesBlob(
           entry,
-          CheckoutSnapshot.formatSymlinkTarget(Files.readSymbolicLink(file)).getBytes(UTF_8));
+          CheckoutFileCollector.formatSymlinkTarget(Files.readSymbolicLink(file)).getBytes(UTF_8));
     }
     String mode =
         normalizer.isPresent()

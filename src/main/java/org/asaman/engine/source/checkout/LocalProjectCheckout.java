@@ -30,7 +30,7 @@ public final class LocalProjectCheckout {
   private final SourceTree files;
   private final List<GitWorkTree> workTrees;
 
-  private LocalProjectCheckout(CheckoutSnapshot snapshot, Path project, List<GitWorkTree> workTrees)
+  private LocalProjectCheckout(CheckoutFileCollector snapshot, Path project, List<GitWorkTree> workTrees)
       throws IOException {
     this.root = snapshot.root();
     this.subdirectory = project.equals(root) ? "" : snapshot.relativePath(project);
@@ -49,12 +49,12 @@ public final class LocalProjectCheckout {
   /// Copies a project and its enclosing git repository into the cache. Skips the wheels and sdists
   /// in `outputFolder`.
   ///
-  /// @param detached true to give the copy a detached `HEAD`. This stops setuptools-scm from
-  ///   recording the branch name, which can differ between clones of the same commit
+  /// @param detachHead true to detach `HEAD` in the copy. Otherwise setuptools-scm records the
+  ///   branch name, and two clones of one commit could build different files
   public static LocalProjectCheckout read(
       Path folder,
       Path outputFolder,
-      boolean detached,
+      boolean detachHead,
       CacheStore store,
       Map<String, String> environment,
       ProgressListener listener,
@@ -70,8 +70,8 @@ public final class LocalProjectCheckout {
       for (Scope scope :
           workTree.isPresent() ? List.of(Scope.values()) : List.of(Scope.PROJECT_FOLDER_ONLY)) {
         boolean withGit = scope != Scope.PROJECT_FOLDER_ONLY;
-        CheckoutSnapshot snapshot =
-            new CheckoutSnapshot(withGit ? root.orElseThrow() : project, store);
+        CheckoutFileCollector snapshot =
+            new CheckoutFileCollector(withGit ? root.orElseThrow() : project, store);
         Set<ProgressEvent> events = new LinkedHashSet<>();
         CheckoutFileSelector selector =
             new CheckoutFileSelector(
@@ -81,7 +81,7 @@ public final class LocalProjectCheckout {
                 versionFromGit,
                 events::add);
         List<GitWorkTree> workTrees =
-            withGit ? selector.addTracked(workTree.orElseThrow(), detached) : List.of();
+            withGit ? selector.addTracked(workTree.orElseThrow(), detachHead) : List.of();
         if (scope != Scope.TRACKED_ONLY) {
           selector.addFolder(project);
         }
@@ -90,7 +90,7 @@ public final class LocalProjectCheckout {
             events.add(
                 new ProgressEvent.Warning(
                     "the checkout has more than "
-                        + CheckoutSnapshot.LIMITS_DESCRIPTION
+                        + CheckoutFileCollector.LIMITS_DESCRIPTION
                         + ", so the build sees "
                         + (withGit
                             ? "only the files that git tracks"
@@ -102,7 +102,7 @@ public final class LocalProjectCheckout {
       }
       throw AsamanException.badFile(
           folder,
-          "has more than " + CheckoutSnapshot.LIMITS_DESCRIPTION,
+          "has more than " + CheckoutFileCollector.LIMITS_DESCRIPTION,
           "move data out of the project, or build a shallow clone");
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be read as a project", e, "");

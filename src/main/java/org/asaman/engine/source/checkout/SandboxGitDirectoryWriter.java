@@ -14,13 +14,14 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Creates a self-contained `.git` directory for the sandbox, even for a linked work tree, a
-/// submodule or a shared clone. The directory has objects, refs and the index, but no hooks or
-/// credentials.
+/// Copies a repository's `.git` directory for use in the sandbox, leaving out hooks and
+/// credentials. The copy is self-contained, even if the original refers to other folders, as with
+/// `git worktree`.
 ///
-/// @param detached if true, `HEAD` is detached to hide the current branch
+/// @param detached if true, the copy gets a detached `HEAD`, so that the build cannot tell which
+///   branch is checked out
 record SandboxGitDirectoryWriter(
-    GitWorkTree workTree, CheckoutSnapshot snapshot, boolean detached) {
+    GitWorkTree workTree, CheckoutFileCollector snapshot, boolean detached) {
 
   static final int MAX_TEXT_BYTES = 1 << 20;
 
@@ -94,9 +95,10 @@ record SandboxGitDirectoryWriter(
     return GitConfigFilter.renderAllowed(settings);
   }
 
-  /// Returns the user's global gitignore file, which is copied into the sandbox. Does not honor the
-  /// repository's own `core.excludesFile`, because a malicious repository could point it at a
-  /// secret file.
+  /// Returns the path of the user's global gitignore file, for copying into the sandbox.
+  ///
+  /// Reads `core.excludesFile` only from the global git config. A malicious repository could
+  /// otherwise use that setting to get a secret file copied.
   private Path findGlobalExcludesFile() {
     Map<String, String> environment = workTree.git().environment();
     Optional<Path> home = workTree.operatingSystem().home(environment);

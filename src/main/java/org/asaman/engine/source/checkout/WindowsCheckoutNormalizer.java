@@ -15,8 +15,8 @@ import org.asaman.engine.source.git.GitRunner;
 /// Makes a Windows checkout look like a Linux checkout to the build, by restoring LF line endings,
 /// executable bits and symlinks.
 ///
-/// @param convertedPaths the files that git converted to CRLF because of `core.autocrlf` or
-///   `core.eol`, rather than an `eol=crlf` attribute
+/// @param convertedPaths the files that git converted from LF to CRLF. Files marked `eol=crlf` in
+///   `.gitattributes` are excluded, because they have CRLF on Linux too
 record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPaths) {
   private static final String SYMLINK_MODE = "120000";
   private static final int MAX_TEXT_BYTES = 64 << 20;
@@ -32,7 +32,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   }
 
   /// Adds a tracked regular file to the snapshot, as git would have checked it out on Linux.
-  void addFile(String path, GitWorkTree.Entry entry, CheckoutSnapshot snapshot) throws IOException {
+  void addFile(String path, GitWorkTree.Entry entry, CheckoutFileCollector snapshot) throws IOException {
     Path file = workTree.root().resolve(path);
     boolean executable = entry.mode().equals("100755");
     if (entry.mode().equals(SYMLINK_MODE)) {
@@ -59,13 +59,13 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
     return Files.readString(file, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1);
   }
 
-  /// Creates a fresh git index, so that git in the sandbox sees a clean work tree.
+  /// Creates a new `.git/index`, so that git in the sandbox does not mistake files for modified.
   ///
-  /// Files are converted from CRLF to LF for the sandbox, which changes their sizes. With the
-  /// user's index, git would report them as modified.
+  /// The user's index cannot be reused. It records file sizes, which change when asaman converts
+  /// CRLF to LF.
   ///
-  /// Symlinks are marked `--assume-unchanged`, because the sandbox may get copies of their targets
-  /// instead.
+  /// The new index marks symlinks as `--assume-unchanged`, because asaman may replace them with
+  /// copies of their targets.
   byte[] createIndex(CacheStore store) throws IOException {
     try (ScratchFolder folder = store.createScratchFolder("index")) {
       GitRunner git =

@@ -3,7 +3,7 @@ package org.asaman.engine.source.crates;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Generates a Cargo `config.toml` that points to the vendored crates and adds rustc flags. The
@@ -48,7 +48,7 @@ record CargoConfigGenerator(List<TomlTableReader> sourceConfigs) {
         (hasVendoredCrates() ? "" : CRATES_IO_REPLACEMENT + gitReplacements)
             + (hasTargetRustFlags() ? "[target.'cfg(all())']\n" : "[build]\n")
             + "rustflags = "
-            + TomlLiterals.array(rustFlags)
+            + TomlValueFormatter.array(rustFlags)
             + "\n";
     return text.getBytes(StandardCharsets.UTF_8);
   }

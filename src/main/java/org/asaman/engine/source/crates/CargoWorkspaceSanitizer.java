@@ -35,8 +35,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
 
   private static final String DEFAULT_REGISTRY = "crates-io";
 
-  /// The SHA-256 of the crates.io URL as it appears in `Cargo.lock`. Cargo writes that URL even
-  /// when it downloads from a mirror.
+  /// Identifies crates.io: this is the SHA-256 of the `source` URL that its crates have in
+  /// `Cargo.lock`. Crates from a mirror of crates.io have the same URL.
   private static final String DEFAULT_SOURCE_SHA256 =
       "c19b7c6f923b580ac259164a89f2577984ad5ab09ee9d583b888f934adbbe8d0";
 
@@ -63,11 +63,11 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     return text.map(store::putText);
   }
 
-  /// Returns the sanitized text of a `Cargo.toml` or `Cargo.lock`. For an unsafe or invalid file,
-  /// returns an error message as the new file content.
+  /// Returns the sanitized text of a `Cargo.toml` or `Cargo.lock`.
   ///
-  /// This method does not throw, because Cargo never reads many of these files, such as test
-  /// fixtures. If Cargo does read one, its parse error shows the message.
+  /// If the file is unsafe or invalid, its whole text is replaced by an error message. Cargo then
+  /// fails and prints that message, but only if it needs the file. Throwing here would also fail
+  /// the build for unused files, such as test fixtures.
   private static String sanitizeToml(String path, String fileName, String text) {
     int depth = path.split("/", -1).length - 1;
     try {
@@ -80,11 +80,11 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     }
   }
 
-  /// Replaces the git URLs in a `Cargo.lock` with `# from git` markers, so that Cargo cannot
-  /// contact those servers.
+  /// Removes the git URLs from a `Cargo.lock`, so that Cargo cannot contact those servers.
   ///
-  /// Returns an error message instead if a remaining URL is not the default registry's. Escape
-  /// sequences are an error too, because they could hide a URL.
+  /// All other URLs must refer to crates.io. Backslashes are forbidden, because an escape sequence
+  /// could hide a URL. If the file breaks these rules, its text is replaced with an error message,
+  /// which Cargo shows when it fails to parse the file.
   private static String sanitizeLock(String text) {
     String strippedText =
         text.replaceAll("(?m)^#.*", "")
@@ -104,10 +104,10 @@ record CargoWorkspaceSanitizer(CacheStore store) {
         : "not taken: it names another registry than Cargo's own\n";
   }
 
-  /// Returns true if the manifest key at `keyPath` is safe to copy.
+  /// Returns true if a key from an untrusted `Cargo.toml` is safe to pass to `cargo fetch`.
   ///
-  /// @param table the table that contains the key
-  /// @param depth the number of folders between the source root and the manifest
+  /// @param table the TOML table that contains the key
+  /// @param depth how deep the file is in the source tree, such as 1 for `rust/Cargo.toml`
   private static boolean isAllowedKey(List<String> keyPath, TomlTableReader table, int depth) {
     String topLevelKey = keyPath.getFirst();
     if (!ALLOWED_TABLES.contains(topLevelKey)) {
@@ -121,8 +121,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     }
     int dependencyKeyIndex =
         switch (topLevelKey) {
-          // Count the keys that precede a dependency's field. For example, four keys precede
-          // `version` in `target.PLATFORM.dependencies.NAME.version`.
+          // Find the position of a field such as `version` in the dotted key. It is 4 in
+          // `target.PLATFORM.dependencies.NAME.version`, and 2 in `dependencies.NAME.version`.
           case "target" -> 4;
           case "patch", "workspace" -> 3;
           default -> 2;
@@ -137,8 +137,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
         && !usesGitOrOtherRegistry(table);
   }
 
-  /// Throws if a path in a `Cargo.toml` points outside the source tree. Such a path could lead
-  /// Cargo to a manifest that was never sanitized, such as that of a downloaded crate.
+  /// Throws if a path in a `Cargo.toml` points outside the source tree. Cargo must not read
+  /// manifests out there, because asaman has not removed their unsafe settings.
   private static void requireInsideSource(String key, TomlTableReader table, int depth) {
     if (table.stringOrStrings(key).stream().anyMatch(folder -> escapesSource(folder, depth))) {
       throw table.error(key, "'" + key + "' leads out of the source", "");
@@ -160,10 +160,11 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     return folder.startsWith("/");
   }
 
-  /// Returns true for a dependency from git or a custom registry.
+  /// Returns true for a dependency from git or a custom registry. Cargo must not contact those
+  /// servers.
   ///
-  /// The caller empties such a dependency's table in `Cargo.toml`, so that Cargo fails. Removing
-  /// only the URL would make Cargo download an unrelated crate of the same name from crates.io.
+  /// The caller removes all fields of such a dependency, which makes Cargo reject it. If only the
+  /// URL were removed, Cargo would download an unrelated crate of the same name from crates.io.
   private static boolean usesGitOrOtherRegistry(TomlTableReader dependency) {
     return dependency.has("git")
         || dependency.has("registry-index")

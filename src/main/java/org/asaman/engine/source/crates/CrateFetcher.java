@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
-import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
+import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 record CrateFetcher(
     CacheStore store,
     String python,
-    PythonSharedLibraryPath libraryPath,
+    PythonLdLibraryPath libraryPath,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
     Optional<InstalledToolchain> rustToolchain) {
@@ -57,12 +57,11 @@ record CrateFetcher(
   private static final Pattern URL_CREDENTIALS_PATTERN = Pattern.compile("://[^\\s\"']*@");
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Downloads the crates that the given `Cargo.toml` files depend on. The result's output files
-  /// are the `.crate` archives and any generated lock files.
+  /// Downloads the dependencies of the given `Cargo.toml` files as `.crate` archives.
   ///
-  /// @param manifestsToLock the manifests that lack a `Cargo.lock`. Their generated lock files are
-  ///   named `0.lock`, `1.lock` and so on.
-  /// @param constraints the crate versions to prefer in the generated lock files
+  /// @param manifestsToLock the `Cargo.toml` files to generate a `Cargo.lock` for. The result has
+  ///   `0.lock` for the first one, `1.lock` for the second, and so on
+  /// @param constraints the crate versions to prefer when generating a `Cargo.lock`
   BuildActionResult fetch(
       LocalActionExecutor executor,
       String subject,
@@ -116,7 +115,7 @@ record CrateFetcher(
                 store.put(command.toBytes()),
                 inputRoot.store(store),
                 "",
-                ExecutionProperties.DEFAULT.with(ExecutionProperties.NETWORK, "host"),
+                SandboxExecutionSettings.DEFAULT.with(SandboxExecutionSettings.NETWORK, "host"),
                 TIMEOUT),
             JSON.writeValueAsString(
                 Map.of(

@@ -24,7 +24,7 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
-import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
+import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -36,26 +36,26 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// Cargo runs only to download uncached crates or to generate a `Cargo.lock`.
 ///
-/// @param systemFingerprint identifies the system that Cargo runs on, for cache keys
-/// @param offlineLocation where crates are stored in offline mode, for error messages; empty when
-///   online
+/// @param systemFingerprint a cache key for the system that Cargo runs on
+/// @param offlineLocation the location to name in "crate not found" errors; present only in offline
+///   mode
 public record CrateVendorer(
     CacheStore store,
     Supplier<LocalActionExecutor> executor,
     String python,
-    PythonSharedLibraryPath libraryPath,
+    PythonLdLibraryPath libraryPath,
     String systemFingerprint,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
     Optional<String> offlineLocation,
     Supplier<Optional<InstalledToolchain>> rustToolchain) {
 
-  /// A request to vendor the crates of one package.
+  /// A request to vendor the Rust crates of one Python package.
   ///
-  /// @param subject the package's name and version, for error messages
-  /// @param displayName the sdist's file name, for error messages
-  /// @param generatedLocks the `Cargo.lock` files to use if the sdist has none, by path. If the map
-  ///   is empty, new files are generated
+  /// @param subject identifies the package in errors, such as `foo 1.0`
+  /// @param displayName identifies the sdist in errors, such as `foo-1.0.tar.gz`
+  /// @param generatedLocks the `Cargo.lock` files generated earlier for an sdist that ships none.
+  ///   Pass an empty map to generate new ones
   public record Request(
       String subject,
       String displayName,
@@ -120,9 +120,11 @@ public record CrateVendorer(
         generatedLocks);
   }
 
-  /// Checks the paths of the generated `Cargo.lock` files, so that a tampered build lock cannot
-  /// overwrite source files. Each path must be next to a `Cargo.toml`, and the source must not
-  /// already contain a `Cargo.lock`.
+  /// Validates the paths of the `Cargo.lock` files that are stored in the build lock. These files
+  /// get written into the source tree, so a tampered path could overwrite source code.
+  ///
+  /// Each file must go next to a `Cargo.toml`. None is allowed if the package ships its own
+  /// `Cargo.lock`.
   private static void validateGeneratedLocks(Request request) {
     Set<String> allowedPaths =
         request.cargoFiles().manifests().stream()
@@ -159,9 +161,10 @@ public record CrateVendorer(
 
   /// Finds a `.crate` file in the cache by its checksum.
   ///
-  /// A tampered build lock or build record could give the checksum of an unrelated cached file. So
-  /// a checksum from those sources is accepted only if Cargo once downloaded that file for this
-  /// crate. Offline mode skips this check.
+  /// The checksum may come from asaman's lock file or a `.build.json` file, where an attacker could
+  /// point it at an unrelated cached file. For such a checksum, this method also checks that Cargo
+  /// originally downloaded the file under this crate's name and version. Offline mode skips that
+  /// check.
   private Optional<Digest> findCachedCrate(Request request, RegistryCrate crate) {
     return store
         .findBySha256(crate.sha256())
@@ -216,8 +219,8 @@ public record CrateVendorer(
     }
   }
 
-  /// Checks that the registry still has the crates in `request.generatedLocks()`, by downloading
-  /// them again even if they are cached. Throws if a crate was deleted.
+  /// Downloads crates again, bypassing the cache, and throws if the registry has deleted one.
+  /// Covers only the crates in `Cargo.lock` files that asaman generated.
   public void refetch(Request request) throws InterruptedException {
     if (!request.generatedLocks().isEmpty()) {
       validateGeneratedLocks(request);

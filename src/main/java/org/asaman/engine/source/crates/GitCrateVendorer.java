@@ -23,16 +23,16 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Vendors crates from git repositories, so that Cargo can build them offline.
 ///
-/// A crate can inherit settings from its Cargo workspace, so the whole repository is checked out
-/// into `crates/.<commit>`. Cargo finds the crates through symlinks in the `.asaman` subfolder.
+/// Checks out the whole repository, because a crate can inherit settings from its Cargo workspace.
+/// Cargo is then given a folder with a symlink to each crate.
 ///
-/// @param offlineLocation the location to name in "not found" errors when offline; empty when
-///   online
+/// @param offlineLocation if present, downloads are disabled. Error messages use this text to say
+///   where a missing crate was expected
 record GitCrateVendorer(
     CacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
   private static final int MAX_COMMITS = 50;
@@ -61,10 +61,10 @@ record GitCrateVendorer(
     String[] reference = crate.reference().split("=", 2);
     return "[source.%s]\ngit = %s\n%sreplace-with = \"%s\"\n"
         .formatted(
-            TomlLiterals.string(crate.url() + "?" + crate.reference()),
-            TomlLiterals.string(crate.url()),
+            TomlValueFormatter.string(crate.url() + "?" + crate.reference()),
+            TomlValueFormatter.string(crate.url()),
             reference.length == 2
-                ? reference[0] + " = " + TomlLiterals.string(reference[1]) + "\n"
+                ? reference[0] + " = " + TomlValueFormatter.string(reference[1]) + "\n"
                 : "",
             crate.commit());
   }

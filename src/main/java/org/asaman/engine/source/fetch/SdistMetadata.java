@@ -11,8 +11,7 @@ import org.asaman.formats.requirements.Release;
 /// Do not rename these fields: they are the JSON keys in the cache.
 ///
 /// @param tree the digest of the unpacked source tree
-/// @param stated the `NAME==VERSION` from PKG-INFO, if the sdist has that file
-/// @param requiresPython the `Requires-Python` value from PKG-INFO, if any
+/// @param stated the name and version stated in PKG-INFO, such as `idna==3.7`
 record SdistMetadata(
     Digest tree,
     Optional<String> stated,

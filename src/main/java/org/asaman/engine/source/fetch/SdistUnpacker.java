@@ -3,7 +3,7 @@ package org.asaman.engine.source.fetch;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeStore;
@@ -13,7 +13,7 @@ import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.PkgInfoReader;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
-import org.asaman.engine.source.sdist.RepackedSdistTarball;
+import org.asaman.engine.source.sdist.UncompressedSdistTarball;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTreeEditor;
@@ -25,14 +25,14 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
-/// Unpacks downloaded sdists into the cache. The user's settings can add extra files to an sdist
-/// and patch it, in that order.
+/// Unpacks downloaded sdists into the cache. Adds any extra files that the user configured, and
+/// then applies the user's patches.
 record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSourceFetcher) {
 
   /// Returns an sdist's metadata from the cache, or unpacks the sdist on a cache miss.
   ///
-  /// For a Rust package, a cache hit also requires the unpacked files, because asaman reads the
-  /// Cargo files before the build.
+  /// An sdist with Rust code is also unpacked again if any of its files was evicted from the cache.
+  /// asaman needs to read its Cargo files later.
   ///
   /// @param settingsFile the file that `config` came from, for error messages
   SdistMetadata loadMetadata(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
@@ -44,14 +44,13 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
         .orElseGet(() -> unpack(sdist, config, settingsFile));
   }
 
-  /// Returns true if the cache still has the metadata files extracted from an sdist, such as
-  /// `pyproject.toml`. They may have been evicted as unused, because builds read only a tarball of
-  /// the whole sdist.
+  /// Returns true if an sdist's metadata files, such as `pyproject.toml`, are still cached. They
+  /// are cached separately from the sdist's tarball, and can be evicted before it.
   private boolean hasMetadataFiles(Digest tree) {
     try {
       return new MerkleTreeStore(store)
           .readEntries(tree).entrySet().stream()
-              .filter(entry -> RepackedSdistTarball.METADATA_FILES.contains(entry.getKey()))
+              .filter(entry -> UncompressedSdistTarball.METADATA_FILES.contains(entry.getKey()))
               .allMatch(entry ->
                   !(entry.getValue() instanceof MerkleTreeDirectory.Node.File file)
                       || store.has(file.content()));
@@ -60,8 +59,8 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
     }
   }
 
-  LazyInputDirectory inputDirectory(SourcePackage source) {
-    return new LazyInputDirectory() {
+  LazilyCachedInputDirectory inputDirectory(SourcePackage source) {
+    return new LazilyCachedInputDirectory() {
       @Override
       public Digest directory() {
         return source.tree();
@@ -86,7 +85,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
   }
 
   private Optional<SdistMetadata> repackAsTarball(SdistFile sdist) {
-    return RepackedSdistTarball.repack(sdist.fileName(), sdist.digest(), store)
+    return UncompressedSdistTarball.repack(sdist.fileName(), sdist.digest(), store)
         .map(tarball -> {
           Digest treeDigest = SourceFetcher.toMerkleTree(tarball.files()).storeTopLevel(store);
           store.putValue(tarKey(treeDigest), tarball.tar());

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
@@ -113,11 +113,10 @@ public record SourceFetcher(
     return createPackage(kind, release, file, unpacker().loadMetadata(file, config, ""), config);
   }
 
-  /// Creates a source package from the files of a local checkout.
+  /// Creates a source package from the files of a local checkout. The project may be in a
+  /// subdirectory, given by `packageConfig.directory()`.
   ///
-  /// @param folder the project path that the user gave, for messages
-  /// @param packageConfig the package's settings. Its `directory` is the project's subdirectory in
-  ///   the checkout.
+  /// @param folder the project's path as shown in messages
   public SourcePackage readFolder(SourceTree files, Path folder, PackageBuildConfig packageConfig) {
     Digest tree = storeTree(files, store);
     String displayName =
@@ -137,8 +136,8 @@ public record SourceFetcher(
         packageConfig);
   }
 
-  /// Downloads a file that the user's settings add to an sdist, verifies its hashes, and returns
-  /// its digest. Skips the download if the file is cached.
+  /// Downloads an extra source file into the cache, unless it is already there, and returns its
+  /// digest. The user's settings give the file's URL and expected hashes.
   public Digest fetchExtraSource(ExtraSource source) {
     return source.hashes().stream()
         .flatMap(hash -> store.findBySha256(hash.hex()).stream())
@@ -173,8 +172,8 @@ public record SourceFetcher(
     return tree;
   }
 
-  /// Returns the package's source tree as an input directory for a build action.
-  public LazyInputDirectory inputDirectory(SourcePackage source) {
+  /// Returns the package's source tree as a directory that can be passed to a sandboxed build.
+  public LazilyCachedInputDirectory inputDirectory(SourcePackage source) {
     return unpacker().inputDirectory(source);
   }
 
@@ -311,7 +310,7 @@ public record SourceFetcher(
     if (!Files.isRegularFile(path)) {
       throw AsamanException.badFile(path, "is not a file", "name an sdist");
     }
-    Digest digest = HostFileCache.put(path, store);
+    Digest digest = FileDependentResultCache.put(path, store);
     if (!hashes.isEmpty()) {
       FileHasher.verify(path.toString(), store.verifiedPath(digest), hashes);
     }
@@ -327,8 +326,9 @@ public record SourceFetcher(
       ProjectConfig config,
       Optional<RequirementLine> line) {
     SdistMetadata metadata = unpacker().loadMetadata(file, PackageBuildConfig.NONE, "");
-    // Without PKG-INFO, the version comes from the sdist's file name. A tampered build lock could
-    // give a false file name, so prefer the name in the user's requirement.
+    // Without PKG-INFO, the version is parsed from the sdist's file name. Take that file name from
+    // the URL or path in the user's requirement if possible, because the file name in the build
+    // lock could be forged.
     String fileName =
         line.filter(_ -> metadata.release().isEmpty())
             .flatMap(SourceFetcher::archiveName)

@@ -28,12 +28,11 @@ import org.asaman.formats.requirements.Version;
 
 /// An sdist or project folder that is ready to build, with its metadata and settings.
 ///
-/// @param tree the unpacked source in the cache, with the user's patches and extra files
-/// @param requiresPython the `Requires-Python` value from PKG-INFO, if any
-/// @param config the user's build settings for this package
+/// @param tree the digest of the unpacked source, including the user's patches and extra files
+/// @param config the user's asaman settings for this package
 /// @param lockedUploadTime the sdist's upload time according to a lock file such as `uv.lock`
-/// @param pins the extra inputs for a `--hermetic` build of this package, such as a Rust compiler
-/// @param installer the build settings that uv or pip would apply to this package
+/// @param pins the pinned inputs for native code, such as compilers and libraries
+/// @param installer the user's uv or pip settings for this package
 public record SourcePackage(
     ProjectName name,
     Version version,
@@ -67,9 +66,8 @@ public record SourcePackage(
   /// Stands in for a project folder's name and version until the build backend reports them.
   public static final Release PLACEHOLDER_RELEASE = Release.parse("project==0");
 
-  /// Returns a copy with `lockedUploadTime` set from a lock file such as `uv.lock`.
-  ///
-  /// @param files the lock file's entries for this package. The sdist's entry is found by its hash.
+  /// Returns a copy with the sdist's upload time, as recorded in the application's lock file (such
+  /// as `uv.lock`).
   SourcePackage withUploadTimeFrom(List<LockedFile> files) {
     Hash hash = Hash.sha256(sdist.digest().hash());
     Optional<Instant> lockedUpload =
@@ -88,7 +86,8 @@ public record SourcePackage(
     return copyWith(release(), config, lockedUploadTime, newPins, installer);
   }
 
-  /// Returns a copy with the name and version that the backend reported for a project folder.
+  /// Returns a copy with the given name and version. For a local project, these are unknown until
+  /// the build backend has run.
   public SourcePackage with(Release release) {
     return copyWith(release, config, lockedUploadTime, pins, installer);
   }
@@ -118,9 +117,8 @@ public record SourcePackage(
         newInstaller);
   }
 
-  /// Returns this sdist's release, file name and hash, so that [LockedDistributionVerifier] can
-  /// check them against the index. If a build lock pinned the sdist, its download URL is included
-  /// too.
+  /// Returns the details that [LockedDistributionVerifier] needs to check this sdist against the
+  /// package index. The download URL is included only if `pinFile` is a build lock.
   public LockedDistributionVerifier.Pin toPin(
       PinnedBuildInputsFile pinFile, DistributionFile file) {
     return new LockedDistributionVerifier.Pin(

@@ -35,16 +35,16 @@ public record AmbiguousGitRevisionCheck(String name) {
         .toList();
   }
 
-  /// Returns true if the name is recognizable as a revision by its form alone, like `HEAD`,
-  /// `origin/main` or a commit hash.
+  /// Returns true for a name such as `HEAD`, `origin/main` or a commit hash. Returns false for a
+  /// plain branch or tag name such as `main`.
   public boolean looksLikeRevision() {
     return name.matches(PSEUDO_REF_REGEX + "|" + COMMIT_HASH_REGEX + "|(refs|origin|upstream)/.*");
   }
 
-  /// Returns the refs and commits that the name could refer to, such as `refs/tags/main` and
-  /// `refs/heads/main`. Returns an empty list if they all point to the same commit.
+  /// Lists the possible meanings of an ambiguous revision name. For example, `main` can mean
+  /// `refs/tags/main` or `refs/heads/main`. Branches and commits that were never fetched count too.
   ///
-  /// The result can include a remote branch or a commit that was never fetched.
+  /// Returns an empty list if all meanings lead to the same commit.
   public List<String> findConflicts(GitRunner git) {
     Set<String> refs = Set.copyOf(git.run("for-each-ref", "--format=%(refname)").lines().toList());
     List<String> remotes = listRemotes(git);
@@ -76,8 +76,8 @@ public record AmbiguousGitRevisionCheck(String name) {
         : List.of();
   }
 
-  /// Returns the full ref that the name implies, even if it does not exist. For example,
-  /// `origin/main` implies `refs/remotes/origin/main`.
+  /// Expands the revision name to a full git ref: `origin/main` becomes `refs/remotes/origin/main`.
+  /// The ref need not exist.
   private Optional<String> impliedRef(List<String> remotes) {
     if (name.matches(PSEUDO_REF_REGEX + "|refs/.*")) {
       return Optional.of(name);
@@ -91,8 +91,8 @@ public record AmbiguousGitRevisionCheck(String name) {
         .map(remote -> "refs/remotes/" + name + (name.equals(remote) ? "/HEAD" : ""));
   }
 
-  /// Returns the commits whose hash starts with the name. Also accepts `git describe` output such
-  /// as `v1.0-2-gabc1234`.
+  /// Treats the user's revision name as an abbreviated hash, and returns the matching commits. For
+  /// `git describe` output such as `v1.0-2-gabc1234`, the hash is `abc1234`.
   private List<String> findCommitsByHashPrefix(GitRunner git) {
     String prefix = name.replaceFirst(".*-g", "");
     return prefix.matches("\\p{XDigit}{4,64}")

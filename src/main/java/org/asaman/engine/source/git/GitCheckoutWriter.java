@@ -50,7 +50,8 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
     requireSubmodules(files);
   }
 
-  /// Checks out the commit without history, skipping submodules that cannot be fetched.
+  /// Writes a shallow checkout that contains only this commit. Skips submodules that cannot be
+  /// fetched.
   void writeAvailable(LazyGitCommitTree files, List<String> tags) throws IOException {
     writeFiles(files);
     writeHistory(
@@ -61,7 +62,8 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
   /// Checks out the commit with its recent history and tags. The result can change over time,
   /// because the repository's owner can add or move tags.
   ///
-  /// @param hiddenTagCount how many of the most recent tags to leave out
+  /// @param hiddenTagCount how many of the newest tags to omit, to recreate the repository as it
+  ///   was before they were added
   public void writeWithHistory(int hiddenTagCount) throws IOException {
     LazyGitCommitTree files = new LazyGitCommitTree(repository, commit, Optional.empty());
     writeFiles(files);

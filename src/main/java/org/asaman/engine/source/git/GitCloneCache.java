@@ -51,7 +51,8 @@ public record GitCloneCache(
     String cacheKey =
         Digest.ofUtf8(kind + " " + remote.fromUser() + " " + remote.canonicalUrl()).hash();
     Map<String, String> gitEnvironment = new HashMap<>(environment);
-    // If the clone is corrupt, git must not fall back to a repository that encloses the cache.
+    // If the clone's `.git` is corrupt, git searches the parent folders for another repository.
+    // Stop that search at the cache root.
     gitEnvironment.put("GIT_CEILING_DIRECTORIES", store.root().toAbsolutePath().toString());
     // Stop git from fetching missing objects automatically. Each automatic fetch could trigger
     // another one, without end.

@@ -47,9 +47,10 @@ public interface GitCommitTree {
   /// Returns all tags that currently point at the commit.
   List<String> tags();
 
-  /// Expands one `git log --format` placeholder for this commit, such as `%an` (author name). The
-  /// result holds raw bytes, decoded as ISO-8859-1. Returns empty for placeholders whose value can
-  /// change later, such as `%d` (ref names).
+  /// Returns this commit's value for a `git log --format` placeholder, such as `%an` (author name).
+  /// Each character of the result stands for one byte.
+  ///
+  /// Returns empty if the value can change over time, as with `%d` (branch and tag names).
   Optional<String> expandPlaceholder(String placeholder);
 
   /// Returns the entry at `path`, descending into submodules but not following symlinks. This is
@@ -76,7 +77,7 @@ public interface GitCommitTree {
   /// be fetched.
   void export(Path target);
 
-  /// Like [#export], but also writes a `.git` directory in which `tags` point at the commit.
-  /// Returns true if every submodule could be fetched.
+  /// Writes the commit's files and a `.git` directory to an empty folder. Creates the given tags on
+  /// the commit. Returns true if every submodule could be fetched.
   boolean checkOut(Path target, List<String> tags) throws IOException;
 }

@@ -19,9 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.concurrent.KeyedLocks;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.files.FileLocks;
+import org.asaman.engine.host.files.PollingFileLocker;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
@@ -38,7 +38,7 @@ final class GitFetcher {
   private static final String FETCHED_REF_PREFIX = "refs/fetched/";
 
   /// Serializes fetches between threads, because a file lock only excludes other processes.
-  private static final KeyedLocks<Path> THREAD_LOCKS = new KeyedLocks<>();
+  private static final PerKeyMutex<Path> THREAD_LOCKS = new PerKeyMutex<>();
 
   private final long maxBytes;
   private final GitRemote remote;
@@ -108,10 +108,12 @@ final class GitFetcher {
     }
   }
 
-  /// Fetches objects in one HTTP request, by skipping the step that tells the server what the clone
-  /// already has. To fetch commits with this method, the clone must be empty.
+  /// Fetches git objects in one HTTP request, without telling the server which commits the clone
+  /// already has.
   ///
-  /// @param depth the value of `--depth` when fetching commits; 0 when fetching blobs or trees
+  /// Use this only for blobs and trees, or for the first fetch into an empty clone.
+  ///
+  /// @param depth git's `--depth` for commits; 0 for blobs and trees
   private void fetchWithoutNegotiation(Collection<String> ids, int depth) {
     if (!ids.isEmpty()) {
       executeWithSizeLimit(remoteGit ->
@@ -161,8 +163,8 @@ final class GitFetcher {
     }
   }
 
-  /// Finishes a shallow fetch as `git fetch` would. Writes `.git/shallow`, checks that no commit is
-  /// missing, and creates a ref for each of `ids`.
+  /// Updates the repository after a shallow download, as `git fetch` would. Writes `.git/shallow`,
+  /// checks that all commits arrived, and creates a ref for each requested commit.
   private ChildProcess.ProcessResult recordFetchedCommits(
       GitRunner remoteGit, Collection<String> ids, String response) throws IOException {
     List<String> shallowCommits =
@@ -259,7 +261,7 @@ final class GitFetcher {
     try (FileChannel lockFile =
             FileChannel.open(
                 folder.resolve("fetching"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock _ = FileLocks.acquire(lockFile)) {
+        FileLock _ = PollingFileLocker.acquire(lockFile)) {
       removeLeftovers();
       try {
         fetch.run();

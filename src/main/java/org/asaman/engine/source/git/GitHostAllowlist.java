@@ -22,8 +22,8 @@ public record GitHostAllowlist(Collection<String> extraHosts, boolean allowParen
     this(extraHosts, /* allowParentServer= */ false);
   }
 
-  /// Returns an allowlist of well-known git hosts such as GitHub. It also allows a submodule that
-  /// is on the same server as its parent repository.
+  /// Returns an allowlist for git submodules. A submodule may be on a well-known host such as
+  /// GitHub, or on the same server as its parent repository.
   public static GitHostAllowlist includingParentServer() {
     return new GitHostAllowlist(List.of(), /* allowParentServer= */ true);
   }

@@ -50,8 +50,9 @@ final class GitHostTokens {
     addAuthorizationHeader(environment, server, "Basic " + encodedCredentials);
   }
 
-  /// Configures git, through `environment`, to send an `Authorization: Bearer` header with requests
-  /// to `apiUrl`. The header contains the user's token for `server`.
+  /// Adds environment variables that make git send an `Authorization: Bearer` header to `apiUrl`.
+  ///
+  /// @param server the git host whose access token is sent
   void addBearerAuth(Map<String, String> environment, String server, String apiUrl) {
     addAuthorizationHeader(
         environment,

@@ -73,11 +73,11 @@ final class GitHttpSession implements AutoCloseable {
                 : Optional.empty());
   }
 
-  /// Downloads a git packfile with the objects `ids`, and writes it to `pack`.
+  /// Downloads the given git objects as a packfile.
   ///
-  /// @param depth the `--depth` for commits, or 0 to fetch blobs and trees
-  /// @return the server's text response, including any `shallow ID` lines; empty if the server does
-  ///   not support `--depth` and `--filter`
+  /// @param depth how many commits of history to fetch; 0 when fetching blobs or trees
+  /// @return the text part of the server's response, or empty if the server lacks support for
+  ///   shallow or partial clones
   Optional<ChildProcess.ProcessResult> fetch(
       Collection<String> ids, int depth, OutputStream pack, long maxBytes, Duration timeout) {
     List<String> arguments =
@@ -167,8 +167,8 @@ final class GitHttpSession implements AutoCloseable {
         throw new IOException("the answer is too large");
       }
     }
-    // A complete response ends with a flush packet (`0000`). The end-of-response packet proves
-    // nothing, because git also sends it after a failed request.
+    // Git sends END_OF_RESPONSE even after a failed request. The response is complete only if a
+    // flush packet (`0000`) came just before it.
     if (!endedWithFlush) {
       throw new EOFException("the answer is incomplete");
     }

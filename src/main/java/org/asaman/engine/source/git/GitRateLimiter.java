@@ -17,8 +17,8 @@ final class GitRateLimiter {
   private Instant pausedUntil = Instant.EPOCH;
   private @Nullable AsamanException permanentFailure;
 
-  /// Blocks until requests to the rate-limited server may resume. Throws if a thread has given up
-  /// on the server.
+  /// Blocks until requests to the rate-limited server may resume. Throws if any thread has called
+  /// [#giveUp].
   synchronized void await() {
     while (permanentFailure == null && Instant.now().isBefore(pausedUntil)) {
       try {

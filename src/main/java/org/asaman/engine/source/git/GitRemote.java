@@ -4,12 +4,13 @@ import java.util.Locale;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// The location of a git repository.
+/// The URL or absolute path of a git repository.
 ///
-/// @param url a URL or an absolute path
-/// @param fromUser true if the user specified the URL, and false if it came from a package. Git may
-///   use credential helpers only for the user's URLs. Otherwise a malicious package could link to a
-///   private repository, and leak its code into asaman's output.
+/// Git's credential helpers are enabled only for URLs that the user specified. Otherwise a
+/// malicious package could name one of the user's private repositories, and asaman could leak that
+/// code in its output.
+///
+/// @param fromUser true if the user specified the URL; false if a package did
 public record GitRemote(String url, boolean fromUser) {
   public static GitRemote fromUser(String url) {
     return new GitRemote(url, /* fromUser= */ true);

@@ -62,8 +62,8 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Creates a client, without contacting the server.
   ///
-  /// @param allowPrivate whether the user's token may be used to read a private repository. If
-  ///   false, the token is used only for repositories known to be public, to avoid rate limits
+  /// @param allowPrivate true if the user's access token may be used to read a private repository.
+  ///   For a public repository the token is always allowed, because it raises the rate limit
   /// @param git supplies the working directory and environment for git commands
   GitRemoteClient(GitCloneCache cache, GitRemote remote, boolean allowPrivate, GitRunner git) {
     this.cache = cache;
@@ -96,10 +96,10 @@ final class GitRemoteClient implements AutoCloseable {
         isUserClone);
   }
 
-  /// Returns an HTTP session, reusing the current one if possible. Returns empty if the remote does
-  /// not use HTTP.
+  /// Returns an HTTP session with the git server, reusing the open session if possible. Returns
+  /// empty if the repository URL is not HTTP or HTTPS.
   ///
-  /// @param git a runner that [#execute] has configured with the remote's URL and credentials
+  /// @param git must already be configured with the repository's URL and credentials
   Optional<GitHttpSession> openSession(GitRunner git) {
     if (!isHttp()) {
       return Optional.empty();
@@ -201,11 +201,12 @@ final class GitRemoteClient implements AutoCloseable {
     }
   }
 
-  /// Returns true if a rate-limited request may be retried with the user's token. This is allowed
-  /// only for public repositories.
+  /// Returns true if a rate-limited anonymous request may be retried with the user's access token.
+  /// The repository must be public.
   ///
-  /// GitHub's status 401 can mean either "rate-limited" or "private repository". This method makes
-  /// an extra request to find out, and throws if the repository is private or missing.
+  /// GitHub sends status 401 both for rate limiting and for private repositories. This method
+  /// therefore checks the repository's visibility with an extra request, and throws if the
+  /// repository is private or missing.
   private boolean canRetryWithToken(GitServerResponse response) {
     boolean unauthorized = response.kind() == Kind.UNAUTHORIZED;
     if (!unauthorized && !hasToken()) {
@@ -252,9 +253,10 @@ final class GitRemoteClient implements AutoCloseable {
     return remoteState.publicRepositories.contains(effectiveUrl());
   }
 
-  /// Checks whether the repository is public, and if so, records that for [#isKnownPublic]. Prefers
-  /// GitHub's API with the user's token. The fallback is to load the web page anonymously, which
-  /// may be rate-limited.
+  /// Checks whether the repository is public, and caches a positive answer.
+  ///
+  /// Asks GitHub's API if the user has a token. Otherwise requests the repository's web page
+  /// anonymously, which may hit a rate limit.
   private Kind probeVisibility() {
     Optional<Boolean> isPrivate =
         !isKnownPublic() && onGitHub && hasToken() ? fetchPrivateFlag() : Optional.empty();
@@ -274,8 +276,8 @@ final class GitRemoteClient implements AutoCloseable {
     String apiUrl = applyInsteadOf(GITHUB_API_URL);
     Matcher repositoryMatcher =
         Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(effectiveUrl());
-    // If git is configured to use a mirror, the token belongs to that mirror. Never send it to an
-    // API on another server.
+    // Send the access token only to the server that it is for. If git's `insteadOf` setting
+    // replaces GitHub with a mirror, the token is for the mirror and must not reach api.github.com.
     if (!repositoryMatcher.find()
         || !apiUrl.startsWith(serverUrl().equals(GITHUB_URL) ? GITHUB_API_URL : serverUrl())) {
       return Optional.empty();
@@ -321,11 +323,11 @@ final class GitRemoteClient implements AutoCloseable {
             url));
   }
 
-  /// Marks the repository as public if its web page loads without credentials. Also checks that a
-  /// made-up repository gives 404, to rule out a server that answers every URL.
+  /// Marks a GitHub repository as public if its web page loads without credentials. Other hosts are
+  /// skipped, because they can show a public page for private code.
   ///
-  /// This test is only valid on GitHub. Other hosts can show a public page for a project with
-  /// private code.
+  /// As a control, also requests a repository that does not exist, and expects a 404. This detects
+  /// servers that return a page for every URL.
   private Kind probeWebPage() {
     while (!isKnownPublic() && onGitHub) {
       String repositoryUrl = remoteUrl.replaceFirst("(\\.git)?/?$", "");
@@ -400,8 +402,8 @@ final class GitRemoteClient implements AutoCloseable {
               + ", which is not on a known code host",
           "");
     }
-    // The user's git config may rewrite URLs with `insteadOf` rules. Override them with a rule that
-    // changes nothing, so that git uses the redirect target as is.
+    // Make git use the redirect URL unchanged. Mapping the URL to itself overrides any `insteadOf`
+    // rewrite rules in the user's git config.
     rewriteConfig = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
     effectiveUrl = null;
   }

@@ -29,14 +29,14 @@ import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Runs the user's git without hooks, filters or prompts, and limits its run time, output size and
-/// process count. Git and its subprocesses are killed when asaman exits.
+/// Runs git with hooks, filters and prompts disabled. Limits git's run time, output size and number
+/// of subprocesses, and kills git when asaman exits.
 ///
-/// @param folder the working directory, which alone selects the repository; variables such as
-///   `GIT_DIR` are ignored
+/// @param folder the directory to run git in. Variables such as `GIT_DIR` cannot select another
+///   repository
 /// @param maxOutputBytes the size limit for each command's stdout
 /// @param config additional git config entries, each as `key=value`
-/// @param sizeLimitExceeded polled while git runs; git is killed if it returns true
+/// @param sizeLimitExceeded a check that is polled while git runs. A true result kills git
 public record GitRunner(
     Path folder,
     Map<String, String> environment,
@@ -86,8 +86,8 @@ public record GitRunner(
           "fetch.recurseSubmodules=false",
           "safe.bareRepository=explicit");
 
-  /// The environment variables that are removed before running git. When a git hook starts asaman,
-  /// they would make every git command operate on the hook's repository.
+  /// The environment variables to remove before running git. asaman inherits them when it runs in a
+  /// git hook, and they would point git at the wrong repository.
   private static final Set<String> REPOSITORY_VARIABLES =
       Set.of(
           "GIT_DIR",

@@ -85,7 +85,7 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
     return header("retry-after").flatMap(Backoff::parseRetryAfter);
   }
 
-  /// Returns only the response kind, so that the HTTP header trace never leaks into a message.
+  /// Omits git's output, because it contains HTTP headers that must not leak into messages.
   @Override
   public String toString() {
     return kind().toString();

@@ -17,7 +17,7 @@ import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.ProjectRootFinder;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 
 /// A commit in the user's local git repository.
@@ -27,8 +27,10 @@ public record LocalGitRevision(GitRunner git, String commit) {
   private static final Pattern OBJECT_HEADER_PATTERN =
       Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
 
-  /// Returns the merge base of `revision` and `HEAD`, or of both sides of `A...B`. Falls back to
-  /// the revision itself if no merge base is found, as in a shallow clone.
+  /// Returns the merge base of the given revision and `HEAD`. For a range `A...B`, returns the
+  /// merge base of `A` and `B`.
+  ///
+  /// If git finds no merge base, as in a shallow clone, returns the first of the two commits.
   public static LocalGitRevision findMergeBase(
       Path folder, String revision, Map<String, String> environment) {
     LocalGitRevision base = resolve(folder, revision, environment);
@@ -53,7 +55,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
     // Use `--show-cdup` to get the repository root as a relative path. On a mapped Windows drive,
     // git and Java would disagree about the absolute path.
     Path root =
-        RealPath.of(folder)
+        PathCanonicalizer.of(folder)
             .resolve(
                 new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
                     .run("rev-parse", "--show-cdup"))
@@ -66,10 +68,10 @@ public record LocalGitRevision(GitRunner git, String commit) {
             .orElseThrow(() -> unknownRevisionError(git, baseRevision)));
   }
 
-  /// Returns true if the file at a relative path may have been committed to git.
+  /// Returns true if git might track the file at this relative path.
   ///
-  /// Only the first path segment is looked up, such as `a` in `a/b/c.txt`. Git would not list the
-  /// full path if `a` or `b` were a symlink or a submodule.
+  /// For `a/b/c.txt`, it is enough that git tracks `a` or anything inside it. An exact lookup would
+  /// miss files that are reached through a symlink or a submodule.
   public static boolean mayBeCommitted(Path path, Map<String, String> environment) {
     Path folder = Path.of("").toAbsolutePath();
     try {
@@ -90,7 +92,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
 
   /// Returns the path that a file had in this commit, even if the file was moved later.
   ///
-  /// Follows moves between folders. Follows a change of file name only if both names end in `.txt`.
+  /// A `.txt` file, such as `requirements.txt`, may have had another `.txt` name. Any other file,
+  /// such as `uv.lock`, is found only if it kept its name.
   ///
   /// @param currentPath the file's path relative to the repository root
   public String findPathBeforeRename(Path currentPath) {
@@ -134,14 +137,14 @@ public record LocalGitRevision(GitRunner git, String commit) {
                 "git does not know '" + revision + "'", "check the name, or run git fetch"));
   }
 
-  /// Extracts files from this commit into `targetRoot`. Skips files that the commit lacks, and
-  /// symlinks that point outside the repository.
+  /// Extracts files from this commit into `targetRoot`. Skips missing files, and symlinks that
+  /// point outside the repository.
   ///
-  /// @param files the destination paths; for example, `targetRoot/a/b.txt` receives the commit's
-  ///   `a/b.txt`. Paths outside `targetRoot` are skipped
-  public void extractFiles(Collection<Path> files, Path targetRoot) {
+  /// @param destinations the files to create. To extract `a/b.txt`, pass `targetRoot/a/b.txt`.
+  ///   Paths outside `targetRoot` are skipped
+  public void extractFiles(Collection<Path> destinations, Path targetRoot) {
     List<Path> filesToCopy =
-        files.stream()
+        destinations.stream()
             .map(Path::normalize)
             .distinct()
             .filter(file ->

@@ -28,8 +28,8 @@ final class SharedGitClientState {
     return rateLimiters.computeIfAbsent(server, _ -> new GitRateLimiter());
   }
 
-  /// Returns the cached refs of `remote`, or loads them while concurrent callers wait. Failures are
-  /// not cached.
+  /// Returns a repository's refs, loading and caching them on first use. Concurrent callers wait
+  /// for the first load. If loading fails, the next call tries again.
   GitRefs cachedRefs(GitRemote remote, Supplier<GitRefs> loader) {
     AtomicReference<GitRefs> cacheEntry =
         refsCache.computeIfAbsent(

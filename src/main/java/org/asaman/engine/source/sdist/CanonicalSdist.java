@@ -70,8 +70,8 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     }
   }
 
-  /// Extracts an sdist's files to numbered temporary files. Also keeps the original tar headers, to
-  /// report which timestamps, owners and modes the repacking changes.
+  /// Extracts an sdist into a temporary folder for repacking. Keeps the original tar headers, so
+  /// that changes to timestamps, owners and modes can be reported.
   private static final class MemberCollector implements ArchiveMemberSink {
     private final Path folder;
     private final SortedMap<String, Item> items = new TreeMap<>();

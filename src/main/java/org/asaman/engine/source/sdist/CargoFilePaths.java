@@ -7,18 +7,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 
-/// The paths of Cargo's files in a source tree, relative to its root and separated by '/'.
+/// The '/'-separated paths of Cargo's files, relative to the source root.
 ///
 /// Do not rename these fields: they are the JSON keys in the cache.
 ///
-/// @param manifests the outermost `Cargo.toml` files, which have no other manifest in a parent
+/// @param manifests the `Cargo.toml` files, except those nested inside another crate or workspace
+/// @param locks the `Cargo.lock` files next to the manifests
+/// @param configurations the `.cargo/config.toml` files in the source root or in a manifest's
 ///   folder
-/// @param locks the `Cargo.lock` files next to those manifests
-/// @param configurations the `.cargo/config.toml` files in the root and next to those manifests
 public record CargoFilePaths(
     List<String> manifests, List<String> locks, List<String> configurations) {
-  /// Copies the lists, and throws if one is null. A list can be null in cached JSON from another
-  /// asaman version.
+  /// Rejects null lists, so that cached JSON with a missing field counts as a cache miss. Another
+  /// asaman version may have written such JSON.
   public CargoFilePaths {
     manifests = List.copyOf(manifests);
     locks = List.copyOf(locks);

@@ -20,8 +20,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Packs the files of a git commit into a `.tar.gz`, so that they pass the same safety checks as
-/// any other source archive.
+/// Packs the files of a git commit into a `.tar.gz`. asaman can then read the commit like an sdist,
+/// with the same safety checks.
 ///
 /// @param epochSecond the modification time of every archive member
 public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolders) {
@@ -33,7 +33,7 @@ public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolder
 
   /// A git commit that was packed into a `.tar.gz` in the cache.
   ///
-  /// @param result the return value of the callback that checked out the commit
+  /// @param result the value that [CheckoutWriter#checkOut] returned
   public record PackedCommit<T>(Digest archive, T result) {}
 
   /// Selects whether the archive contains the top-level `.git` directory.

@@ -18,9 +18,9 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// Do not rename these fields: they are the JSON keys in the cache.
 ///
-/// @param requires the build requirements as written, already checked for valid syntax
-/// @param canonical true if the project declares `asaman.backend`, a wrapper backend that
-///   normalizes wheels for reproducibility
+/// @param requires the build requirements, already checked for valid syntax
+/// @param canonical true if the project's build backend is `asaman.backend`, which writes wheels in
+///   a canonical (reproducible) form
 public record PyprojectBuildSystem(
     List<String> requires, String backend, List<String> backendPath, boolean canonical) {
   /// The setuptools fallback for a project without a `[build-system]` table.
@@ -66,19 +66,19 @@ public record PyprojectBuildSystem(
 
   /// Reads the `[build-system]` table of a project in a local checkout.
   ///
-  /// @param directory the project's subdirectory in `files`
-  /// @param folder the project's path on disk, for error messages
+  /// @param subdirectory the project's path relative to the root of the checkout
+  /// @param displayPath the project's path as shown in error messages
   public static PyprojectBuildSystem readFromCheckout(
-      SourceTree files, String directory, CacheStore store, Path folder) {
+      SourceTree files, String subdirectory, CacheStore store, Path displayPath) {
     try {
       return files
-          .findFile(directory.isEmpty() ? PYPROJECT : directory + "/" + PYPROJECT)
+          .findFile(subdirectory.isEmpty() ? PYPROJECT : subdirectory + "/" + PYPROJECT)
           .map(file -> read(file, store, ""))
           .orElse(LEGACY);
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(_, String location, String message)
           ? new AsamanException(
-              new Problem.BadArchive(folder.resolve(location).normalize().toString(), "", message),
+              new Problem.BadArchive(displayPath.resolve(location).normalize().toString(), "", message),
               e)
           : e;
     }
@@ -128,11 +128,11 @@ public record PyprojectBuildSystem(
         : new PyprojectBuildSystem(requires, backend, backendPath, /* canonical= */ false);
   }
 
-  /// For a project that declares the wrapper `asaman.backend`, returns the underlying backend from
-  /// `[tool.asaman]`.
+  /// Returns the real build backend of a project with `build-backend = "asaman.backend"`.
   ///
-  /// The wrapper only normalizes the wheel, which asaman does anyway. Skipping it avoids installing
-  /// asaman into the build environment.
+  /// `asaman.backend` is a wrapper: it calls the backend named in `[tool.asaman]`, and then
+  /// normalizes the wheel. asaman does both steps itself, so the wrapper need not be installed in
+  /// the build environment.
   private static PyprojectBuildSystem parseWrappedBackend(
       List<String> requires, TomlTableReader toml) {
     TomlTableReader settings =

@@ -61,8 +61,8 @@ public final class SdistReader implements ArchiveMemberSink {
     return reader.buildTree();
   }
 
-  /// Reads a cached Rust crate as a source tree. Paths that differ only in case are allowed on
-  /// every operating system.
+  /// Reads a cached Rust crate as a source tree. The crate may contain both `README` and `readme`,
+  /// even if this machine's file system is case-insensitive.
   public static SourceTree readCrate(String displayName, Digest content, CacheStore store) {
     SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
     withArchiveFile(

@@ -48,8 +48,8 @@ public record SourceTree(SortedMap<String, Entry> entries) {
   /// Replaces the first symlink in `path` with its target. Returns empty if the path has no
   /// symlink.
   ///
-  /// Resolving `..` textually would be wrong for a target such as `link/../a`. That cannot happen,
-  /// because targets may contain `..` only at the start.
+  /// Each `..` simply removes the previous path segment. This is safe, because symlink targets with
+  /// `..` in the middle, such as `link/../a`, were rejected earlier.
   private Optional<String> resolveFirstSymlink(String path) {
     Deque<String> segments = new ArrayDeque<>();
     for (String name : path.split("/")) {

@@ -17,10 +17,10 @@ import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Finds a file of an unpacked conda package by its content hash. This saves storing a second copy
-/// of every file in the cache.
+/// Looks up files by hash in the folders of unpacked conda packages. The files can then be used in
+/// place, without copying them into the content-addressed cache.
 ///
-/// Each file is checked against its hash once per run, before its first use.
+/// Each file's hash is verified the first time that a run uses the file.
 final class CondaFileLocator {
   private final CacheStore store;
   private final FileDigestCache digestCache;
@@ -45,10 +45,11 @@ final class CondaFileLocator {
     return digestCache.digest(file, UnixFileStat.of(file));
   }
 
-  /// Remembers the paths of an unpacked conda package's files, so that they can be looked up by
+  /// Registers the files of an unpacked conda package, so that each file can later be found by its
   /// hash.
   ///
-  /// @param verified true if this run has already checked the hashes of the files in `folder`
+  /// @param tree the digest of the package's directory listing
+  /// @param verified true if this run has already checked the files' hashes
   void addPackage(Digest tree, Path folder, boolean verified) {
     new MerkleTreeStore(store)
         .forEachFile(
@@ -57,10 +58,10 @@ final class CondaFileLocator {
                 locations.putIfAbsent(file.content(), new Location(folder, path, verified)));
   }
 
-  /// Creates the file `target` with the given content.
+  /// Creates `target` as a hard link to the conda package file that has this digest.
   ///
-  /// A file from a conda package is hard-linked. Any other file is copied from the cache, so that
-  /// damage to `target` cannot corrupt the cached original.
+  /// If no package has such a file, copies the blob from the cache. Blobs are not hard-linked,
+  /// because a write to `target` would then corrupt them.
   void materialize(Digest content, Path target, boolean executable) throws IOException {
     if (locations.containsKey(content)) {
       CacheStore.linkOrCopy(locate(content), target, executable);
@@ -87,8 +88,8 @@ final class CondaFileLocator {
             });
   }
 
-  /// Returns the path of the file with this digest. If a package file is corrupt, evicts the whole
-  /// package from the cache and throws.
+  /// Returns the path of the cached file with this digest. If the file is corrupt, removes the
+  /// conda package that contains it from the cache, and throws.
   private Path locate(Digest content) {
     Location location = locations.get(content);
     if (location == null) {

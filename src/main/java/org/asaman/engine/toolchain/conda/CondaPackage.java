@@ -25,7 +25,8 @@ public record CondaPackage(String path, Digest content) {
                   .collect(Collectors.joining("|"))
               + "|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
 
-  /// Matches `NAME-VERSION-BUILD.conda`, and captures the name and the version.
+  /// Captures the name and version in a conda file name. For `zlib-1.3-h0_1.conda`, these are
+  /// `zlib` and `1.3`.
   private static final Pattern FILE_NAME_PATTERN = Pattern.compile("^(.+)-([^-]+)-[^-]+$");
 
   /// Parses a line of the form `SUBDIR/FILE SIZE sha256:HASH`, as written by [#toString].
@@ -39,10 +40,10 @@ public record CondaPackage(String path, Digest content) {
         matcher.group(1), new Digest(matcher.group(3), Long.parseLong(matcher.group(2))));
   }
 
-  /// Parses one package per line of solver output.
+  /// Parses the conda solver's output, which lists one package per line.
   ///
-  /// A cross-build runs the solver twice, so a `noarch` package can be listed twice. The later line
-  /// wins.
+  /// If a package is listed twice, the later line wins. This happens when cross-compiling, because
+  /// both platforms can need the same `noarch` package.
   static List<CondaPackage> parseAll(List<String> lines) {
     Map<String, CondaPackage> byName = new LinkedHashMap<>();
     lines.stream().map(CondaPackage::parse).forEach(pkg -> byName.put(pkg.qualifiedName(), pkg));
@@ -92,7 +93,8 @@ public record CondaPackage(String path, Digest content) {
     return names.stream().anyMatch(name -> name.value().equals(ProjectName.normalize(name())));
   }
 
-  /// Returns a conda requirement that matches only this build: `NAME ==VERSION BUILD`.
+  /// Returns a conda requirement that matches exactly this package file, such as `zlib ==1.3.1
+  /// hb9d3cd8_2`.
   String exactRequirement() {
     return fileName().replaceFirst("^(.+)-([^-]+)-([^-]+)\\.(conda|tar\\.bz2)$", "$1 ==$2 $3");
   }

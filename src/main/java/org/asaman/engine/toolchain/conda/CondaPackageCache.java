@@ -33,7 +33,7 @@ import org.asaman.formats.requirements.PortablePath;
 /// @param forRootfs true if the packages will form the sandbox's root file system; false if they
 ///   only add compilers to an existing system
 record CondaPackageCache(
-    CacheStore store, PyRattlerClient client, CondaFileLocator fileLocator, boolean forRootfs) {
+    CacheStore store, RattlerCondaClient client, CondaFileLocator fileLocator, boolean forRootfs) {
   /// Matches files that builds do not need: metadata, manuals, locales and compilers for other
   /// languages.
   private static final Pattern UNUSED_FILES =
@@ -68,8 +68,8 @@ record CondaPackageCache(
     return "conda-" + tree.hash();
   }
 
-  /// Returns true if the unpacked package is cached and intact, and then adds its files to
-  /// `fileLocator`. Deletes a corrupt package folder.
+  /// Registers an already unpacked package with `fileLocator`. Returns false if the package is
+  /// missing from the cache or corrupt. A corrupt package folder is deleted.
   private boolean tryReuse(Digest tree) {
     Optional<Path> folder =
         findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasAllDirectories(tree));
@@ -83,7 +83,7 @@ record CondaPackageCache(
 
   /// Unpacks a downloaded package into the cache, and returns the digest of its file tree.
   ///
-  /// @param sizeLimiter shared by all packages of the toolchain
+  /// @param sizeLimiter limits the total unpacked size of all conda packages in the toolchain
   Digest unpack(CondaPackage pkg, UnpackedSizeLimiter sizeLimiter) {
     try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
       Path unpackedFolder = scratch.resolve("files");
@@ -99,8 +99,8 @@ record CondaPackageCache(
           cachedFolder.isPresent()
               ? cachedFolder.get()
               : store.commitFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
-      // If the commit left `unpackedFolder` in place, another process cached the package first. We
-      // have not checked that process's files, so register them as unverified.
+      // commitFolder normally moves `unpackedFolder` into the cache. If the folder is still here,
+      // another process cached the package first. Mark that process's copy as not yet verified.
       fileLocator.addPackage(
           tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
       store.putValue(cacheKey(pkg), tree);
@@ -171,13 +171,13 @@ record CondaPackageCache(
     return file;
   }
 
-  /// Makes Python load a `.pyc` file without checking the timestamp of its `.py` file (PEP 552).
-  /// Timestamps in the cache are arbitrary, so that check would fail.
+  /// Edits a `.pyc` file so that Python uses it regardless of the `.py` file's timestamp (PEP 552).
+  /// This is needed because the cache does not preserve timestamps.
   ///
-  /// If the bytecode is stale because asaman patches the `.py` file, empties the `.pyc` file
-  /// instead. Python ignores an empty `.pyc` file.
-  private static void disableTimestampCheck(Path bytecode, boolean isStale) throws IOException {
-    byte[] content = isStale ? new byte[0] : Files.readAllBytes(requirePatchableSize(bytecode));
+  /// @param isSourcePatched true if asaman modifies the `.py` file. The outdated `.pyc` file is
+  ///   then emptied, so that Python ignores it
+  private static void disableTimestampCheck(Path bytecode, boolean isSourcePatched) throws IOException {
+    byte[] content = isSourcePatched ? new byte[0] : Files.readAllBytes(requirePatchableSize(bytecode));
     if (content.length > 4) {
       content[4] = 1;
     }

@@ -27,7 +27,7 @@ final class CondaPackageDownloader {
   private static final long LARGE_DOWNLOAD_BYTES = 50_000_000;
 
   private final CacheStore store;
-  private final PyRattlerClient client;
+  private final RattlerCondaClient client;
   private final CondaFileLocator fileLocator;
   private final Optional<String> offlineSource;
   private final ProgressListener listener;
@@ -42,7 +42,7 @@ final class CondaPackageDownloader {
 
   CondaPackageDownloader(
       CacheStore store,
-      PyRattlerClient client,
+      RattlerCondaClient client,
       CondaFileLocator fileLocator,
       Optional<String> offlineSource,
       ProgressListener listener) {
@@ -58,7 +58,8 @@ final class CondaPackageDownloader {
     forEachConcurrently(toolchain.packages(), this::download);
   }
 
-  /// Downloads and unpacks the packages as needed, and returns their tree digests in input order.
+  /// Downloads and unpacks the packages, unless they are cached. Returns the digest of each
+  /// package's unpacked folder, in input order.
   SequencedMap<CondaPackage, Digest> unpack(ToolchainSpec spec, List<CondaPackage> packages) {
     CondaPackageCache packageCache =
         new CondaPackageCache(store, client, fileLocator, spec.isHermetic());
@@ -160,11 +161,11 @@ final class CondaPackageDownloader {
     return !store.has(pkg.content()) || !isFromChannel(pkg);
   }
 
-  /// Returns true if this package was downloaded from the conda channel before. Always true in an
-  /// offline run, which has no channel.
+  /// Returns true if asaman has a record of downloading this package from the conda channel.
+  /// Offline runs skip the check and return true.
   ///
-  /// Finding the package's hash in the cache is not enough. A malicious lock file could pass off
-  /// any cached file as a package by listing its hash.
+  /// Without this check, a malicious lock file could list the hash of any cached file, and asaman
+  /// would install that file as a package.
   private boolean isFromChannel(CondaPackage pkg) {
     return offlineSource.isPresent() || store.findValue(downloadKey(pkg)).isPresent();
   }

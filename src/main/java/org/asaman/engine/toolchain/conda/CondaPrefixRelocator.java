@@ -30,11 +30,11 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
   /// declare their dummy path in their metadata.
   private static final String DEFAULT_PLACEHOLDER = "/opt/anaconda1anaconda2anaconda3";
 
-  /// Replacements for the paths that are hard-coded in conda binaries. For example, `<conda
-  /// prefix>/etc` becomes `/etc`. The first match wins.
+  /// Maps paths that are hard-coded in conda binaries to their replacements. For example,
+  /// `$CONDA_PREFIX/etc` becomes `/etc`. The first match wins.
   ///
-  /// A library bundled into a wheel will read the new paths wherever the wheel is installed. For
-  /// safety, use standard locations that only root can write to.
+  /// These binaries get bundled into wheels, and read the new paths on users' machines. So choose
+  /// locations that only root can write to, where an attacker cannot plant files.
   private static final List<Map.Entry<String, String>> BINARY_PATH_MAPPINGS =
       List.of(
           Map.entry("/ssl/certs", "/etc/ssl/certs"),
@@ -49,7 +49,8 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
 
   record Placeholder(String text, boolean binary) {}
 
-  /// Reads the placeholders from an unpacked package's `info/has_prefix` and `info/paths.json`.
+  /// Reads from a conda package's metadata which of its files contain a placeholder for the
+  /// installation path.
   static CondaPrefixRelocator read(Path packageFolder) throws IOException {
     Map<String, Placeholder> placeholders = new HashMap<>();
     for (String line : readManifest(packageFolder.resolve("info/has_prefix")).lines().toList()) {

@@ -20,14 +20,15 @@ public record CondaRequirement(Kind kind, String requirement) {
     TOOL,
     /// A library listed in the `libraries` setting.
     NAMED,
-    /// An auto-detected library. If no version fits, the solver drops the version constraint or the
-    /// whole requirement.
+    /// A library that asaman found by scanning the package's source. It is optional: if the
+    /// requested version cannot be installed, the conda solver picks another version or skips the
+    /// library.
     FOUND,
-    /// A preferred version range for a package that is installed anyway. The solver ignores the
-    /// range if it cannot be satisfied.
+    /// A version constraint on a package that another requirement already installs. The conda
+    /// solver drops the constraint if it cannot be satisfied.
     BOUND,
-    /// Guessed package names, such as `libfoo|foo`. The solver takes the first one that is
-    /// available and is not a Python package.
+    /// Alternative conda package names for a library that asaman does not know, such as
+    /// `libfoo|foo`. The solver picks the first that exists, skipping Python packages.
     GUESSED;
 
     public CondaRequirement of(String requirement) {
@@ -41,9 +42,8 @@ public record CondaRequirement(Kind kind, String requirement) {
         .map(PackageBuildConfig::libraryName);
   }
 
-  /// Adapts this requirement to a platform, or returns nothing if it is not needed there. For
-  /// example, a cross-build needs `cmake` only on the build platform, and `libffi` only on the
-  /// target platform.
+  /// Returns the conda requirements to install for `platform`, which may be none. For example, a
+  /// cross-build installs `cmake` only for the build machine, and `libffi` only for the target.
   Stream<CondaRequirement> forPlatform(
       LinuxTargetPlatform platform, PlatformBuildStrategy strategy) {
     return strategy.translateRequirement(platform, requirement, isTool()).map(kind::of);

@@ -41,8 +41,8 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
           Map.entry("usr/lib/gconv", "../" + SYSROOT + "/usr/lib64/gconv"),
           Map.entry("usr/lib/locale", "../" + SYSROOT + "/usr/lib64/locale"));
 
-  /// Returns text for a cache key that changes whenever one of asaman's helper files in the root
-  /// file system changes, such as `rustc.sh`.
+  /// Returns the contents of the files that asaman adds to the root file system, such as
+  /// `rustc.sh`, for use in a cache key.
   static String addedFilesFingerprint(ToolchainSpec spec) {
     return siteCustomize(spec)
         + (spec.rules().configuresCompilers()
@@ -103,7 +103,8 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
       addLibraryAliases(usr, spec, overlay);
     }
     SYMLINKS.forEach(overlay::addSymlink);
-    // GCC and the linker search only the sysroot, so link /usr/include and /usr/lib into it.
+    // Conda's GCC and linker look for headers and libraries only in their sysroot folder. Add
+    // symlinks there that point to /usr/include and /usr/lib.
     for (String folder : List.of("include", "lib")) {
       overlay.addSymlink(
           "usr/" + spec.platform().sysroot() + "/usr/local/" + folder, "../../../../" + folder);
@@ -186,8 +187,8 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
     return String.join("", lines.values());
   }
 
-  /// Writes a rootfs to `roots/DIGEST` in the cache. Package files are hard-linked, so all root
-  /// file systems share them.
+  /// Writes a root file system to the cache folder `roots/DIGEST`. Files from conda packages are
+  /// hard-linked to save disk space.
   RootfsDirectory materialize(Digest rootfs) {
     return new RootfsDirectory(
         InstalledToolchain.materialize(store, rootfs, "roots", fileLocator), rootfs);

@@ -12,22 +12,23 @@ public record CondaSolverResult(
     List<String> relaxedRequirements,
     List<String> droppedNames,
     List<HeldBackPackage> heldBack) {
-  /// A library that was resolved to an older version than the newest in the channel.
+  /// A library for which the solver could not pick the newest version.
   ///
-  /// @param requiredBy the conda package that declares `requirement`; empty for a direct
-  ///   requirement
+  /// @param requiredBy the conda package that needs an older version; empty if the build itself
+  ///   does
   /// @param requirement the constraint that rules out the newest version, such as `libxml2 <2.14`;
   ///   empty if no single constraint is to blame
-  /// @param isAfterCutoff true if `--exclude-newer` or a cooldown rules out the newest version
+  /// @param isAfterCutoff true if the newest version is too recent for a setting such as
+  ///   `--exclude-newer`
   public record HeldBackPackage(
       String name,
       String newestVersion,
       String requiredBy,
       String requirement,
       boolean isAfterCutoff) {
-    /// Returns a message fragment that explains why the newest version was not selected.
+    /// Explains why the newest version was not selected, as in "libxslt requires libxml2 <2.14".
     ///
-    /// @param libraries the library requirements from the build's source and settings
+    /// @param libraries the build's direct requirements on conda libraries
     public String describeCause(List<CondaRequirement> libraries) {
       if (requirement.isEmpty()) {
         return isAfterCutoff

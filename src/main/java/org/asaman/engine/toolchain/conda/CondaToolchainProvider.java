@@ -29,7 +29,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
-import org.asaman.engine.host.concurrent.KeyedLocks;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
@@ -48,11 +48,11 @@ public final class CondaToolchainProvider {
   private static final String CUTOFF_PREFIX = "@before ";
 
   private final CacheStore store;
-  private final PyRattlerClient client;
+  private final RattlerCondaClient client;
   private final Optional<String> offlineSource;
   private final CondaFileLocator fileLocator;
   private final CondaPackageDownloader downloader;
-  private final KeyedLocks<Digest> queryLocks = new KeyedLocks<>();
+  private final PerKeyMutex<Digest> queryLocks = new PerKeyMutex<>();
   private final Supplier<Optional<Instant>> cutoff;
   private final ComputeOnceMap<PinnedToolchain, InstalledToolchain> installedToolchains =
       new ComputeOnceMap<>();
@@ -61,12 +61,12 @@ public final class CondaToolchainProvider {
 
   /// Creates a provider, or throws if this machine is not x86-64 Linux.
   ///
-  /// @param offlineSource the name of the offline bundle, for error messages. Empty when running
-  ///   online
-  /// @param cutoff packages published after this date are excluded
+  /// @param offlineSource if present, downloads are disabled. The text names the `--bundle` archive
+  ///   in error messages
+  /// @param cutoff conda packages published after this date are ignored
   public CondaToolchainProvider(
       CacheStore store,
-      PyRattlerClient client,
+      RattlerCondaClient client,
       Optional<String> offlineSource,
       Supplier<Optional<Instant>> cutoff,
       ProgressListener listener) {
@@ -93,7 +93,7 @@ public final class CondaToolchainProvider {
             .toList();
     String prefix = component.packageName + " ";
     return query(
-        PyRattlerClient.Task.VERSIONS,
+        RattlerCondaClient.Task.VERSIONS,
         names,
         today(),
         CachePolicy.USE,
@@ -110,7 +110,7 @@ public final class CondaToolchainProvider {
   /// Returns the versions of a conda package, oldest first. Respects `--exclude-newer`.
   public List<Version> listVersions(String name, LinuxTargetPlatform platform) {
     return query(
-        PyRattlerClient.Task.VERSIONS,
+        RattlerCondaClient.Task.VERSIONS,
         withPlatform(platform, withCutoff(List.of(name), List.of())),
         today(),
         CachePolicy.USE,
@@ -132,8 +132,8 @@ public final class CondaToolchainProvider {
     return solve(spec, arguments -> withCutoff(arguments, List.of()), cachePolicy);
   }
 
-  /// Returns text such as " before DATE, …" to append to a "not found" error. Returns an empty
-  /// string if the user has set no cutoff date.
+  /// Describes the user's `--exclude-newer` date, for use at the end of a "package not found"
+  /// error. Returns an empty string if no date is set.
   public String describeCutoff() {
     return cutoff
         .get()
@@ -142,8 +142,8 @@ public final class CondaToolchainProvider {
         .orElse("");
   }
 
-  /// Appends the user's cutoff date, if any, to the solver arguments. Packages that are already
-  /// pinned are exempt from the cutoff.
+  /// Appends solver arguments that exclude packages published after the user's `exclude-newer`
+  /// date, if one is set. The given pinned packages stay allowed.
   private List<String> withCutoff(List<String> arguments, List<CondaPackage> pinnedPackages) {
     return Stream.concat(
             arguments.stream(),
@@ -173,7 +173,7 @@ public final class CondaToolchainProvider {
           Stream.concat(sharedRequirements(spec, platform), pythonRequirement).toList();
       outputLines.addAll(
           query(
-              PyRattlerClient.Task.SOLVE,
+              RattlerCondaClient.Task.SOLVE,
               withPlatform(platform, applyCutoff.apply(arguments)),
               spec.isHermetic() ? today() : "",
               cachePolicy,
@@ -211,7 +211,7 @@ public final class CondaToolchainProvider {
       }
       outputLines.addAll(
           query(
-              PyRattlerClient.Task.CHOOSE,
+              RattlerCondaClient.Task.CHOOSE,
               withPlatform(platform, withCutoff(arguments, sharedToolchain.packagesFor(platform))),
               today(),
               cachePolicy,
@@ -223,9 +223,10 @@ public final class CondaToolchainProvider {
     return solution;
   }
 
-  /// Upgrades `packages` as far as `requirements` and the toolchain's Python and compilers allow.
+  /// Upgrades the given conda packages to the newest compatible versions. A version must satisfy
+  /// the requirements, and work with the toolchain's Python and compilers.
   ///
-  /// @return the changed packages, and the packages that could not reach their newest version
+  /// @return the changed packages, and those that were held back at an older version
   public CondaSolverResult upgrade(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
@@ -233,7 +234,8 @@ public final class CondaToolchainProvider {
     return queryUpgrade(toolchain, requirements, packages, "move ");
   }
 
-  /// Returns those of `packages` that have a newer version in the conda channel.
+  /// Finds the given packages that are older than the conda channel's newest version. Each result
+  /// names the constraint that blocks the upgrade, if known.
   public List<CondaSolverResult.HeldBackPackage> findHeldBack(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
@@ -267,7 +269,7 @@ public final class CondaToolchainProvider {
       if (!commands.isEmpty()) {
         outputLines.addAll(
             query(
-                PyRattlerClient.Task.UPGRADE,
+                RattlerCondaClient.Task.UPGRADE,
                 withPlatform(platform, withCutoff(arguments, toolchain.packagesFor(platform))),
                 today(),
                 CachePolicy.REFRESH,
@@ -297,8 +299,8 @@ public final class CondaToolchainProvider {
     };
   }
 
-  /// Appends `@platform` to the solver arguments. Omits it for the build machine's platform, which
-  /// is the solver's default.
+  /// Adds an argument such as `@platform linux-aarch64`, which tells the conda solver the target
+  /// platform. Only cross-builds need it.
   private static List<String> withPlatform(LinuxTargetPlatform platform, List<String> arguments) {
     return platform == LinuxTargetPlatform.BUILD_HOST
         ? arguments
@@ -306,8 +308,9 @@ public final class CondaToolchainProvider {
             .toList();
   }
 
-  /// Returns the conda requirements that every build has, such as Python and bash. Hermetic builds
-  /// also get the virtual package `__glibc`, which tells the solver their glibc version.
+  /// Returns the conda requirements that every build has, such as Python and bash. With
+  /// `--hermetic`, also adds `__glibc`, a pseudo-package that tells the conda solver which glibc
+  /// version is available.
   private static Stream<String> sharedRequirements(
       ToolchainSpec spec, LinuxTargetPlatform platform) {
     List<String> requirements = new ArrayList<>(spec.sharedRequirements());
@@ -354,7 +357,7 @@ public final class CondaToolchainProvider {
   /// project.
   public List<String> findLibraries(Release release) {
     return query(
-        PyRattlerClient.Task.LIBRARIES,
+        RattlerCondaClient.Task.LIBRARIES,
         List.of(release.name().value(), release.version().toString()),
         today(),
         CachePolicy.USE,
@@ -365,13 +368,14 @@ public final class CondaToolchainProvider {
   /// cached result does not expire.
   public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
     return query(
-        PyRattlerClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
+        RattlerCondaClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
   }
 
-  /// Returns the pinned packages that nothing requires, directly or transitively.
+  /// Returns the pinned conda packages that nothing requires, directly or transitively.
   ///
-  /// The search follows the dependencies of every version of a package, not only the pinned
-  /// version. The reason is that conda-forge can edit a version's dependencies after it was pinned.
+  /// A dependency counts as required if any version of a needed package declares it. Checking only
+  /// the pinned version could reject valid pins, because conda-forge edits dependency lists after
+  /// publishing.
   public List<CondaPackage> findUnneeded(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
@@ -401,7 +405,7 @@ public final class CondaToolchainProvider {
         List<String> arguments =
             Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
         unsatisfiedRequirements.addAll(
-            query(PyRattlerClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
+            query(RattlerCondaClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
       }
     }
     return unsatisfiedRequirements;
@@ -413,7 +417,7 @@ public final class CondaToolchainProvider {
     for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
       List<String> recentBuilds =
           query(
-              PyRattlerClient.Task.TOO_RECENT,
+              RattlerCondaClient.Task.TOO_RECENT,
               withPlatform(
                   platform, cutoffArguments(cutoffDate, toolchain.packagesFor(platform)).toList()),
               today(),
@@ -459,7 +463,7 @@ public final class CondaToolchainProvider {
 
   private boolean satisfies(CondaPackage pin, String requirement) {
     return query(
-        PyRattlerClient.Task.UNMET,
+        RattlerCondaClient.Task.UNMET,
         List.of("bound " + requirement, "pin " + pin.exactRequirement()),
         "",
         CachePolicy.USE,
@@ -497,7 +501,7 @@ public final class CondaToolchainProvider {
       CachePolicy cachePolicy) {
     Map<String, List<String>> dependencies =
         query(
-            PyRattlerClient.Task.DEPENDENCIES,
+            RattlerCondaClient.Task.DEPENDENCIES,
             withPlatform(
                 platform,
                 toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList()),
@@ -534,7 +538,7 @@ public final class CondaToolchainProvider {
   public Map<Digest, String> downloadOfflineFiles(PinnedToolchain toolchain) {
     downloader.download(toolchain);
     Map<Digest, String> files =
-        new HashMap<>(Map.of(client.fetchWheel(), PyRattlerClient.WHEEL_FILE_NAME));
+        new HashMap<>(Map.of(client.fetchWheel(), RattlerCondaClient.WHEEL_FILE_NAME));
     toolchain.packages().forEach(pkg -> files.put(pkg.content(), pkg.fileName()));
     return files;
   }
@@ -598,13 +602,11 @@ public final class CondaToolchainProvider {
     return offlineSource.isPresent() ? "a bundle" : client.redactedLocation();
   }
 
-  /// Runs a query with the conda client py-rattler, and parses the output. Output that parses
-  /// successfully is cached.
+  /// Runs a query with the conda client, and parses the output. Caches the output if it is valid.
   ///
-  /// @param cacheDate part of the cache key. Pass today's date to cache the output for today only,
-  ///   or an empty string to cache it indefinitely
+  /// @param cacheDate today's date to cache the output until tomorrow, or `""` to cache it forever
   private <T> T query(
-      PyRattlerClient.Task task,
+      RattlerCondaClient.Task task,
       List<String> arguments,
       String cacheDate,
       CachePolicy cachePolicy,
@@ -629,7 +631,7 @@ public final class CondaToolchainProvider {
 
   private <T> T queryAndCache(
       Digest key,
-      PyRattlerClient.Task task,
+      RattlerCondaClient.Task task,
       List<String> arguments,
       Function<List<String>, T> parser) {
     downloader.requireNetwork("the toolchain");

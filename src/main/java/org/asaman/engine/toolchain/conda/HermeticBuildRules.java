@@ -17,8 +17,8 @@ import org.asaman.formats.resource.ClasspathResources;
 /// Never change a released revision. Lock files refer to it by number, and must keep producing
 /// identical wheels.
 public enum HermeticBuildRules {
-  /// The original rules, used by build locks in format 1.0. Also the default when a build is not
-  /// hermetic.
+  /// Revision 1 of the build rules. It applies to build locks in format 1.0, and to builds without
+  /// `--hermetic`.
   FIRST,
   /// Revision 2 adds:
   /// - default settings for well-known packages
@@ -28,12 +28,12 @@ public enum HermeticBuildRules {
   /// - license files for the libraries bundled in a wheel
   /// - the `include` setting, which adds files to a wheel
   SECOND("defaults.toml"),
-  /// Revision 3 of the build rules adds:
-  /// - default settings for more packages
-  /// - `-O3` for extension modules
-  /// - file name aliases, so that builds find zlib-ng and 64-bit OpenBLAS
-  /// - a preference for conda packages that do not depend on the large ICU library
-  /// - more environment variables for builds
+  /// Revision 3 of the build rules:
+  /// - has default settings for more packages
+  /// - compiles extension modules with `-O3`
+  /// - provides zlib-ng and 64-bit OpenBLAS under the file names that build scripts expect
+  /// - prefers conda packages that do not need the large ICU library
+  /// - sets environment variables for Cargo and jemalloc
   THIRD("defaults.toml", "defaults-3.toml");
 
   public static final HermeticBuildRules NEWEST = THIRD;
@@ -68,24 +68,26 @@ public enum HermeticBuildRules {
                     + "; upgrade asaman"));
   }
 
-  /// Returns true if a toolchain string must include the version of these rules, like `rules=2` in
-  /// `python=3.13,rules=2`. Version 1 is the default and is omitted.
+  /// Returns true if the text form of a [ToolchainSpec] must state this version number, as in
+  /// `python=3.13,rules=2`. `rules=1` is the default, and is never written.
   public boolean isExplicitInSpec() {
     return this != FIRST;
   }
 
-  /// Returns true if one build lock can cover several Python versions and platforms.
+  /// Returns true if this version of the build rules allows several Python versions and platforms
+  /// in one build lock.
   public boolean supportsMultiTargetLock() {
     return this != FIRST;
   }
 
-  /// Returns true if the compilers are configured with hardening flags and a fixed target CPU.
+  /// Returns true if this revision of the rules passes hardening flags and a fixed target CPU to
+  /// the compilers.
   public boolean configuresCompilers() {
     return this != FIRST;
   }
 
-  /// Returns true if repairing a wheel also adds license files to it, and applies the `include` and
-  /// `system-libraries` settings.
+  /// Returns true if the auditwheel step also copies license files into the wheel. If so, that step
+  /// also honors the user's `include` and `system-libraries` settings.
   public boolean bundlesExtraFiles() {
     return this != FIRST;
   }
@@ -103,15 +105,16 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if the build lock may pin a library that asaman would normally replace with
-  /// another conda package. The resource `needs.tsv` lists these replacements.
+  /// Returns true if the build lock may pin a library under the name that the project declares,
+  /// such as `jpeg`. Later revisions of the rules require asaman's substitute, such as
+  /// `libjpeg-turbo`.
   public boolean allowsUnmappedLibraries() {
     return this == FIRST;
   }
 
-  /// Returns true if extension modules are compiled with `-O3`, as in the manylinux images. If so,
-  /// builds also get the optimized libraries zlib-ng and 64-bit OpenBLAS under their usual file
-  /// names.
+  /// Returns true if these rules enable two speed optimizations:
+  /// - extension modules are compiled with `-O3`, as in the manylinux images
+  /// - zlib-ng and 64-bit OpenBLAS are provided under the file names that build scripts expect
   boolean optimizesExtensions() {
     return compareTo(THIRD) >= 0;
   }

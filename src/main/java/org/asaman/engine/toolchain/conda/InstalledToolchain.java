@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
@@ -15,8 +15,8 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// An unpacked toolchain in the cache, ready to be added to the inputs of a build action.
-public final class InstalledToolchain implements LazyInputDirectory {
+/// A set of compilers that is unpacked in the cache, ready for use in a sandboxed build.
+public final class InstalledToolchain implements LazilyCachedInputDirectory {
   private static final String FOLDER = "/toolchain";
   private final CacheStore store;
   private final CondaFileLocator fileLocator;

@@ -36,8 +36,9 @@ final class LibraryVersionCheck {
   private static final Pattern LIBRARY_PATTERN =
       Pattern.compile("(lib/lib[^/]+?)\\.(?:a|so(?:\\.[0-9.]+)?)");
 
-  /// Matches the names of compiler and glibc packages. These packages are allowed to ship their own
-  /// copy of another library's file, such as `iconv.h` or `libgomp.so`.
+  /// Matches conda's compiler and glibc packages, such as `gxx_impl_linux-64` and
+  /// `sysroot_linux-64`. They ship files such as `iconv.h` that other packages also provide, which
+  /// does not count as a conflict.
   private static final Pattern COMPILER_PACKAGE_PATTERN = Pattern.compile(".*_linux-.*");
 
   private final MerkleTreeStore treeStore;
@@ -53,8 +54,10 @@ final class LibraryVersionCheck {
   ///   `lib64/libz.a` and `lib/libz.so.1`
   private record PackageFile(String searchName, String path, Node node) {}
 
-  /// @param trees maps each conda package to the digest of its unpacked files
-  /// @param satisfies returns true if a package meets a requirement such as `zlib >=1.3`
+  /// Creates a check for the conda packages of one build.
+  ///
+  /// @param trees maps each conda package to the digest of its unpacked file tree
+  /// @param satisfies tests whether a package meets a requirement such as `zlib >=1.3`
   LibraryVersionCheck(
       MerkleTreeStore treeStore,
       CondaFileLocator fileLocator,
@@ -73,9 +76,9 @@ final class LibraryVersionCheck {
   Stream<String> findViolations(CondaRequirement requirement) {
     Set<CondaPackage> subpackages =
         findSubpackages(PackageBuildConfig.libraryName(requirement.requirement()));
-    // Conda splits a library into subpackages, such as `libxml2` and `libxml2-devel`. If they have
-    // the same version, check only the first. The requirement may include a build string, and each
-    // subpackage has a different one.
+    // Check each version only once. A requirement can name an exact conda build of `libxml2`. A
+    // subpackage such as `libxml2-devel` has the same version but another build ID, so it would be
+    // wrongly rejected.
     Set<Optional<String>> versions = new HashSet<>();
     List<String> violations = new ArrayList<>();
     for (CondaPackage subpackage : subpackages) {
@@ -112,16 +115,15 @@ final class LibraryVersionCheck {
   /// Returns true if a build could use `file` by mistake, instead of the required version of a
   /// library.
   ///
-  /// Suppose that `libfoo.so.2` is required. Another package may safely ship `libfoo.so.1`, unless
-  /// it also ships `libfoo.so` or `libfoo.a`, which the linker would pick.
-  ///
-  /// @param originals the files of the required version
+  /// For example, suppose that `libfoo.so.2` is required and another package ships `libfoo.so.1`.
+  /// That alone is harmless. But if that package also ships `libfoo.so` or `libfoo.a`, the linker
+  /// could pick the wrong version.
   private static boolean overwritesOrShadows(
       CondaPackage owner,
       List<PackageFile> ownerFiles,
       PackageFile file,
-      List<PackageFile> originals) {
-    if (originals.isEmpty()) {
+      List<PackageFile> requiredLibraryFiles) {
+    if (requiredLibraryFiles.isEmpty()) {
       return false;
     }
     boolean canShadow =
@@ -131,16 +133,16 @@ final class LibraryVersionCheck {
                 .anyMatch(ownerFile ->
                     ownerFile.searchName().equals(file.searchName())
                         && !ownerFile.path().contains(".so."));
-    return originals.stream().noneMatch(original -> original.node().equals(file.node()))
-        && originals.stream()
+    return requiredLibraryFiles.stream().noneMatch(original -> original.node().equals(file.node()))
+        && requiredLibraryFiles.stream()
             .anyMatch(original -> canShadow || original.path().equals(file.path()));
   }
 
   /// Returns the named package, followed by its sibling packages from the same project. For
   /// `libxml2`, these are `libxml2-16` and `libxml2-devel`.
   private Set<CondaPackage> findSubpackages(String name) {
-    // GCC has two conda packages: `gxx_impl` (C++) and `gcc_impl` (C). A build may have only the C
-    // compiler, so a search for `gxx_impl` must find `gcc_impl` too.
+    // asaman refers to GCC by its C++ package, `gxx_impl`. Also look for the C package, `gcc_impl`,
+    // because some builds install only that one.
     Deque<CondaPackage> queue =
         Stream.of(name, name.replaceFirst("^gxx_impl_", "gcc_impl_"))
             .flatMap(
@@ -160,8 +162,10 @@ final class LibraryVersionCheck {
     return subpackages;
   }
 
-  /// Returns the dependencies that must have the same version as `pin`, such as `libxml2-16` for
-  /// `libxml2`. Reads them from the package archive, because the channel index can change.
+  /// Returns the dependencies that a conda package pins to its own version. For example, `libxml2`
+  /// 2.15 requires `libxml2-16` 2.15.
+  ///
+  /// Reads the metadata inside the package, because the conda channel's copy can change over time.
   private Set<String> findSiblingNames(CondaPackage pin) {
     return siblingNamesCache.computeIfAbsent(
         pin,
@@ -191,8 +195,8 @@ final class LibraryVersionCheck {
 
   /// Lists the libraries, headers and programs in a conda package.
   ///
-  /// For a compiler or Python, lists only programs. For example, requiring GCC 12 restricts the
-  /// version of the `gcc` program, but still allows a newer libgcc.
+  /// If the requirement is for a compiler or Python, lists only programs, because the required
+  /// version applies only to them. For example, GCC 12 may be used with a newer libgcc.
   private List<PackageFile> listFiles(CondaPackage pin, CondaRequirement requirement) {
     String sysroot = spec.platform().sysroot();
     List<PackageFile> files = new ArrayList<>();

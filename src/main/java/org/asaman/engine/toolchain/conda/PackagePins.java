@@ -9,23 +9,24 @@ import org.asaman.formats.requirements.ProjectName;
 /// The pinned inputs for compiling the native code of one Python package. Inputs that all builds
 /// share, such as Python itself, are not included.
 ///
-/// Do not rename this record or its fields: its `toString()` is part of the Cargo cache key.
+/// Do not rename this record or its fields: its `toString()` is part of a cache key.
 ///
 /// @param packages the compilers and libraries, as conda packages
-/// @param switches environment variables such as `WITH_CYTHON`, which are set to 1 to enable
-///   optional extension modules
-/// @param wraps the subproject archives that Meson would otherwise download
+/// @param switches the names of environment variables that switch on optional extension modules, as
+///   in `WITH_CYTHON=1`
+/// @param wraps the source archives that the package's Meson `.wrap` files refer to
 public record PackagePins(
     List<CondaPackage> packages, List<String> switches, List<MesonWrapArchive> wraps) {
-  /// Matches the names of environment variables that enable extension modules, such as
-  /// `FOO_USE_MYPYC`, but not `FOO_NO_EXTENSIONS`.
+  /// Matches the environment variables that tell a build to compile optional extension modules,
+  /// such as `FOO_USE_MYPYC`. Excludes variables that turn them off, such as `FOO_NO_EXTENSIONS`.
   public static final String SWITCH_REGEX =
       "(?!(?:[A-Z0-9_]*_)?(?:NO|DISABLE|SKIP|WITHOUT|PURE)_)[A-Z][A-Z0-9_]*(?:MYPYC|CYTHON|EXTENSION|SPEEDUP)[A-Z0-9_]*"
           + "|HATCH_BUILD_HOOKS_ENABLE";
 
   public static final PackagePins NONE = new PackagePins(List.of(), List.of());
 
-  /// @throws IllegalArgumentException if a name in `switches` does not match [#SWITCH_REGEX]
+  /// @throws IllegalArgumentException if `switches` has an unsupported environment variable. Only
+  ///   variables that enable extension modules, such as `WITH_CYTHON`, are supported
   public PackagePins {
     packages = packages.stream().sorted(Comparator.comparing(CondaPackage::path)).toList();
     switches = switches.stream().map(PackagePins::requireValidSwitch).sorted().toList();
@@ -46,8 +47,8 @@ public record PackagePins(
     return name;
   }
 
-  /// Returns the build tools that some environment variables call for. For example, a build with
-  /// `WITH_CYTHON` needs `cython`.
+  /// Infers extra build requirements from the names of environment variables. For example, a build
+  /// that sets `WITH_CYTHON` needs `cython`.
   public static List<String> impliedBuildTools(List<String> variableNames, ProjectName project) {
     return Stream.of("cython", "mypy")
         // Building Cython or mypy needs no installed copy: each compiles itself.

@@ -89,7 +89,8 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
         ToolchainSpec.parse(spec), lines.stream().map(CondaPackage::parse).toList());
   }
 
-  /// Returns the full Python version of a hermetic toolchain, such as `3.13.5`.
+  /// Returns the full Python version, such as `3.13.5`. Throws if this toolchain does not include
+  /// Python.
   public String pythonVersion() {
     return version(ToolchainSpec.Component.PYTHON);
   }

@@ -48,8 +48,9 @@ record ToolchainFolderAssembler(CacheStore store) {
     PROGRAM_PREFIXES.forEach(prefix ->
         COMPILERS.forEach(
             name -> overlay.addExecutable(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
-    // Debian keeps pyconfig.h in /usr/include/x86_64-linux-gnu, which conda's GCC does not search.
-    // Add stub headers to GCC's sysroot that include Debian's file.
+    // Debian keeps pyconfig.h under /usr/include/x86_64-linux-gnu, but conda's GCC searches only
+    // its own sysroot. Add a stub pyconfig.h to that sysroot for each Python from 3.8 to 3.29. Each
+    // stub has just an `#include` of Debian's header.
     for (int minor = 8; minor < 30; minor++) {
       String header =
           "/usr/include/"

@@ -20,11 +20,12 @@ import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The requested compiler versions, such as `gcc=14.2,rust=1.89`.
+/// The requested compiler versions, such as `gcc=14.2,rust=1.89`. A partial version such as `14`
+/// matches any 14.x release.
 ///
-/// Every toolchain has GCC for C and C++, a linker and a sysroot. A version is a prefix: `14`
-/// allows 14.2.0. A toolchain that includes Python is hermetic: builds see its packages and nothing
-/// else.
+/// Every toolchain has GCC, a linker, and glibc's headers and libraries. A toolchain that also has
+/// Python is called hermetic. Builds with a hermetic toolchain cannot see any software installed on
+/// the host.
 ///
 /// @param platform the target platform of the wheels
 public record ToolchainSpec(
@@ -33,13 +34,14 @@ public record ToolchainSpec(
 
   private static final String RULES_PREFIX = ",rules=";
 
-  /// Matches the spec of a cross-build, which ends in `,platform=TARGET,builder=BUILD_MACHINE`.
-  /// Both are recorded, because a cross-build and a native build produce different bytes.
+  /// Matches a cross-compilation toolchain string, which ends in
+  /// `,platform=TARGET,builder=BUILD_MACHINE`. The string names the build machine's platform too,
+  /// because a cross-compiled wheel differs from a natively compiled one.
   private static final Pattern PLATFORMS_PATTERN =
       Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
 
-  /// The command-line tools that every hermetic build gets. Some are needed by the sandbox or by
-  /// `asaman stress`; build scripts take the rest for granted.
+  /// The conda packages installed for every `--hermetic` build. The sandbox and typical build
+  /// scripts need these Unix tools. libfaketime fakes the clock in reproducibility tests.
   private static final List<String> BASE_TOOLS =
       List.of("bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar");
 
@@ -167,7 +169,8 @@ public record ToolchainSpec(
     return rules.environmentVariables(platform);
   }
 
-  /// Returns the Python and platform that a hermetic toolchain builds wheels for.
+  /// Returns the Python version and platform to build wheels for. Call this only if the toolchain
+  /// includes Python.
   public PythonBuildTarget target() {
     return new PythonBuildTarget(python(), platform);
   }
@@ -180,20 +183,22 @@ public record ToolchainSpec(
     return versions.containsKey(Component.PYTHON);
   }
 
-  /// Returns the Python version, such as `3.14` or `3.14t`; empty if the toolchain is not hermetic.
+  /// Returns the Python version, such as `3.14`, or an empty string if this toolchain does not
+  /// include Python.
   public String python() {
     return versions.getOrDefault(Component.PYTHON, "");
   }
 
-  /// Returns a non-hermetic spec with the same compilers, for use with the system's Python.
+  /// Returns a copy with the same compilers but without Python, for builds that use the system's
+  /// Python.
   public ToolchainSpec withoutPython() {
     SortedMap<Component, String> newVersions = new TreeMap<>(versions);
     newVersions.remove(Component.PYTHON);
     return new ToolchainSpec(newVersions, LinuxTargetPlatform.BUILD_HOST, HermeticBuildRules.FIRST);
   }
 
-  /// Returns the parts of the toolchain that every build gets. For hermetic builds these are only
-  /// glibc and Python; compilers are added per package as needed.
+  /// Returns the components that are installed for every build. With `--hermetic`, these are only
+  /// glibc and Python, because compilers are installed just for the packages that need them.
   List<Component> baseComponents() {
     return isHermetic()
         ? List.of(Component.SYSROOT, Component.PYTHON)

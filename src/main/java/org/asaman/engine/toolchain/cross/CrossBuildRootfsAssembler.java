@@ -14,14 +14,15 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Assembles the `/usr` folder for building Arm wheels on x86-64, from conda packages of both
-/// architectures.
+/// Assembles the `/usr` folder for cross-compiling Arm wheels on x86-64. It mixes conda packages of
+/// both architectures.
 ///
-/// `bin` holds x86-64 programs, which run natively. Their libraries are placed next to the x86-64
-/// glibc. `include` and `lib` hold Arm headers and libraries, where compilers expect them. The
-/// x86-64 programs are not affected, because their dynamic loader skips Arm libraries.
+/// `/usr/bin` holds x86-64 programs. They load their libraries from the folder of the x86-64 glibc,
+/// and ignore Arm libraries.
 ///
-/// The x86-64 and Arm Pythons have the same version and share one standard library.
+/// `/usr/include` and `/usr/lib` hold the Arm headers and libraries to compile against.
+///
+/// The same Python version is installed for both architectures, with one shared standard library.
 record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
   private static final String HELPER_FOLDER = "libexec/asaman/";
   static final List<String> HELPER_FILES = List.of("disguise.sh", "disguise.c", "emulator.sh");
@@ -54,8 +55,8 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     Digest targetTree = mergePackages(packages, target.condaSubdir());
     Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
-    // Use the programs built for the build machine's CPU. Scripts such as xml2-config are the
-    // exception: they print compiler flags, so they must come from the target platform's packages.
+    // Take programs from the build machine's packages, because they must run on this CPU. Leave out
+    // scripts such as xml2-config, which must print the target platform's compiler flags.
     programs.addDirectory(
         "bin",
         storeDirectory(listEntries(buildHostTree, "bin", name -> !name.matches(".*[-_]config"))));
@@ -129,8 +130,9 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
         storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
   }
 
-  /// Returns a tree that symlinks the Arm glibc libraries into `lib`. The Arm dynamic loader and
-  /// some build scripts look for them there.
+  /// Creates a `lib` folder with symlinks to the Arm glibc libraries, and returns the digest of the
+  /// resulting file tree. The Arm dynamic loader and some build scripts expect these libraries in
+  /// `lib`.
   private Digest linkTargetGlibc(Digest sysroots) {
     MerkleTreeBuilder links = new MerkleTreeBuilder();
     for (String folder : List.of(target.sysroot() + "/usr/lib64", target.sysroot() + "/lib64")) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
@@ -78,16 +78,16 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
     return Optional.of("/usr/" + CrossBuildRootfsAssembler.TARGET_PYTHON);
   }
 
-  /// Replaces an x86-64 file name with its Arm equivalent. In asaman's built-in package settings,
-  /// only `libsndfile` has the architecture in its name.
+  /// Converts the x86-64 path of a library to add to a wheel into its Arm equivalent. Of the
+  /// libraries that asaman adds by default, only `libsndfile` is named differently on Arm.
   @Override
   public String adaptIncludedPath(String path) {
     return path.replace("/libsndfile_x86_64.so", "/libsndfile_arm64.so");
   }
 
   @Override
-  public OnlyBinaryEntry onlyBinary(ProjectName project) {
-    return new OnlyBinaryEntry(project, Optional.of(platform.toString()));
+  public OnlyBinaryOptionValue onlyBinary(ProjectName project) {
+    return new OnlyBinaryOptionValue(project, Optional.of(platform.toString()));
   }
 
   @Override

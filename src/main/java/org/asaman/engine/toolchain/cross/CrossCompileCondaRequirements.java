@@ -8,9 +8,8 @@ import org.asaman.formats.config.PackageBuildConfig;
 /// The conda packages that a cross-build installs for one requirement, split by platform. Programs
 /// are installed for the build machine, and libraries for the target.
 record CrossCompileCondaRequirements(List<String> forBuildHost, List<String> forTarget) {
-  /// Programs that are always installed for the build machine's architecture, even if the
-  /// `libraries` setting lists them. If installed for the target architecture, they would have to
-  /// run under QEMU.
+  /// Conda packages that count as programs, even if the user lists them as libraries. Programs are
+  /// installed for the build machine's architecture, so that they run without emulation.
   private static final Set<String> PROGRAMS =
       Set.of(
           "autoconf automake bison cmake flex git go libtool m4 make meson nasm ninja nodejs perl pkg-config swig"
@@ -27,8 +26,8 @@ record CrossCompileCondaRequirements(List<String> forBuildHost, List<String> for
       case "zlib" -> new CrossCompileCondaRequirements(List.of(), List.of(requirement));
       case "sysroot_PLATFORM" ->
           buildHostOnly(requirement, crossName + constraint, "qemu-execve-" + target.machine());
-      // Install both a cross-compiler and a native GCC. The native GCC is for code that runs during
-      // the build: Rust build scripts, and asaman's shim that fakes an Arm machine.
+      // Install both a cross-compiler and a native GCC. The native GCC compiles helper code that
+      // must run on the build machine, such as Rust's `build.rs` scripts.
       case "gxx_impl_PLATFORM" ->
           buildHostOnly(
               crossName + widenToMajorVersion(constraint),
@@ -36,8 +35,8 @@ record CrossCompileCondaRequirements(List<String> forBuildHost, List<String> for
       case "binutils_impl_PLATFORM" -> buildHostOnly(crossName + constraint);
       case "gfortran_impl_PLATFORM" ->
           new CrossCompileCondaRequirements(List.of(crossName), List.of("libgfortran5"));
-      // Rust's standard library (rust-std) must match the compiler's version. Its conda package
-      // declares that constraint only since 1.71.
+      // Rust's standard library must have the same version as the compiler. Require rust-std 1.71
+      // or later, because older conda packages do not enforce this.
       case "rust" -> buildHostOnly(requirement, "rust-std-" + target.triple("unknown") + " >=1.71");
       default ->
           isTool || PROGRAMS.contains(name)

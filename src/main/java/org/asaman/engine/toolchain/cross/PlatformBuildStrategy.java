@@ -9,13 +9,13 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 
-/// The parts of a hermetic build that depend on the target platform. The default methods implement
-/// a native build, and [CrossBuildStrategy] overrides them for a cross-build.
+/// Defines the steps of a `--hermetic` build that differ when cross-compiling. The default methods
+/// build for the host's own architecture, and [CrossBuildStrategy] overrides them.
 public interface PlatformBuildStrategy {
   PlatformBuildStrategy NATIVE = new PlatformBuildStrategy() {};
 
@@ -28,24 +28,27 @@ public interface PlatformBuildStrategy {
   /// @param subdir the package's channel subdirectory, such as `linux-64` or `noarch`
   record UnpackedPackage(String subdir, Digest tree) {}
 
-  /// Returns the platforms to install conda packages for: the target, followed in a cross-build by
-  /// the build machine's platform.
+  /// Returns the platforms to install conda packages for. A native build needs only the build
+  /// machine's platform. A cross-build returns the target platform first, and the build machine's
+  /// platform second.
   default List<LinuxTargetPlatform> platforms() {
     return List.of(LinuxTargetPlatform.BUILD_HOST);
   }
 
-  /// Returns the conda requirements that replace `requirement` on `packagePlatform`. For example, a
-  /// cross-build replaces GCC with a cross-compiler.
+  /// Adapts a conda requirement to the given platform. For example, a cross-build replaces GCC with
+  /// a cross-compiler. By default, the requirement is unchanged.
   ///
-  /// @param isTool true for a program that runs during the build; false for a library, or if
-  ///   unknown
+  /// @param isTool true if the requirement is known to be a program that the build runs, rather
+  ///   than a library
   default Stream<String> translateRequirement(
       LinuxTargetPlatform packagePlatform, String requirement, boolean isTool) {
     return Stream.of(requirement);
   }
 
-  /// Returns the conda requirements that provide a program such as GCC on `packagePlatform`. For
-  /// example, a cross-build needs a cross-compiler instead of plain GCC.
+  /// Adapts the conda requirement for a program to this kind of build. For example, a cross-build
+  /// replaces GCC with a cross-compiler.
+  ///
+  /// @param packagePlatform the platform whose conda packages are being resolved
   default Stream<String> translateToolRequirement(
       LinuxTargetPlatform packagePlatform, String requirement) {
     return translateRequirement(packagePlatform, requirement, /* isTool= */ true);
@@ -59,13 +62,14 @@ public interface PlatformBuildStrategy {
     return packages.stream().map(UnpackedPackage::tree).reduce(treeStore::merge).orElseThrow();
   }
 
-  /// Adapts the text of a sandbox helper file, such as `rustc.sh`, to the target platform.
+  /// Adapts one of the files that asaman adds to the sandbox, such as the `rustc.sh` wrapper, to
+  /// the target platform. By default, returns the text unchanged.
   default String adaptRootfsFile(String name, String text) {
     return text;
   }
 
-  /// Returns text for a cache key that changes whenever a helper file added by [#buildUsrTree]
-  /// changes.
+  /// Returns a fingerprint of the helper files that this strategy adds to the sandbox's `/usr`, for
+  /// use in cache keys.
   default String addedFilesFingerprint() {
     return "";
   }
@@ -93,15 +97,16 @@ public interface PlatformBuildStrategy {
     return Optional.empty();
   }
 
-  /// Adapts a file path inside the wheel to the target architecture. The path comes from the
-  /// `include` setting, which adds files to a wheel.
+  /// Renames a file that the `include` setting adds to a wheel, to match the target CPU. For
+  /// example, an Arm build turns `libsndfile_x86_64.so` into `libsndfile_arm64.so`.
   default String adaptIncludedPath(String path) {
     return path;
   }
 
-  /// Returns the `--only-binary` value that avoids building `project` for the target platform.
-  default OnlyBinaryEntry onlyBinary(ProjectName project) {
-    return OnlyBinaryEntry.of(project);
+  /// Returns the `--only-binary` entry that makes asaman download a project's wheel instead of
+  /// building it. In a cross-build, the entry applies only to the target platform.
+  default OnlyBinaryOptionValue onlyBinary(ProjectName project) {
+    return OnlyBinaryOptionValue.of(project);
   }
 
   /// Returns the hint shown after a failed build: use the published wheel with `--only-binary`.
@@ -109,7 +114,8 @@ public interface PlatformBuildStrategy {
     return SdistFinder.onlyBinaryHint(onlyBinary(project).toString());
   }
 
-  /// Returns a build failure message, which for a cross-build also names the target platform.
+  /// Returns the message to show for a failed build. Cross-builds override this method to add the
+  /// target platform.
   default String describeFailure(String message) {
     return message;
   }

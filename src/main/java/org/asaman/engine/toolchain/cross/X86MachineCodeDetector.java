@@ -13,7 +13,7 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 
 /// Detects x86 machine code in a wheel that was cross-built for Arm.
 final class X86MachineCodeDetector {
@@ -32,10 +32,10 @@ final class X86MachineCodeDetector {
 
   /// Returns an error message if a wheel that was built for Arm contains x86 code.
   ///
-  /// Some sdists ship prebuilt binaries for several architectures. These binaries are allowed if
-  /// the wheel also contains Arm code, or if its platform tag is `any`.
+  /// Some sdists ship prebuilt binaries for several architectures. A prebuilt x86 binary is
+  /// therefore allowed in a wheel that also has Arm code, and in a platform-independent wheel.
   ///
-  /// @param sdistBinaries the wheel's files that came prebuilt in the sdist
+  /// @param sdistBinaries the paths of the prebuilt binaries inside the wheel
   static Optional<String> detect(
       Path wheel, Collection<String> sdistBinaries, boolean forAnyPlatform) {
     List<String> x86Files = new ArrayList<>();
@@ -56,7 +56,7 @@ final class X86MachineCodeDetector {
     if (hasArm || forAnyPlatform) {
       x86Files.removeAll(sdistBinaries);
     }
-    return x86Files.stream().findFirst().map(name -> PrintableText.escape(name) + " is x86 code");
+    return x86Files.stream().findFirst().map(name -> DisplayTextSanitizer.escape(name) + " is x86 code");
   }
 
   /// Returns the architecture of an ELF file, or of the first x86 or Arm object in a static

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.toolchain.platform.DistroPackageNames.Kind;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup.Kind;
 
 /// Finds the native libraries mentioned in a setuptools, cffi, Meson or CMake build script, without
 /// running the script.
@@ -19,8 +19,9 @@ record BuildScriptScanner(String text) {
   private static final String NAME_REGEX = "([A-Za-z][\\w.+-]{0,60}+)";
   private static final String QUOTED_NAME_REGEX = "['\"]" + NAME_REGEX + "(?:['\"]| ?[<>=])";
 
-  /// Matches library names that should not be tried as conda package names. They belong to libc, a
-  /// compiler or another operating system, or are too large to download on a guess, like CUDA.
+  /// Matches libraries for which asaman never guesses a conda package of the same name. Most are
+  /// part of libc, a compiler or a non-Linux system. Others, such as CUDA, are very large
+  /// downloads.
   private static final Pattern NEVER_GUESSED =
       Pattern.compile(
           "(lib)?(.|dl|rt|util|p?threads?|gcc.*|iconv|intl|python.*|pkg.*|cu(da|blas|dnn|fft|rand|solver|sparse).*|nv.*|nccl|mkl.*|torch.*|tensorflow.*|\\w+32|socket|iphlpapi|shlwapi|winmm|bcrypt|psapi|ntdll|pdh|powrprof|userenv|version|msvcrt|kvm|devstat|kstat|perfstat|execinfo)");
@@ -57,8 +58,8 @@ record BuildScriptScanner(String text) {
     Stream<String> candidateNames =
         Stream.of(
                 findAll("(?i)find_package ?\\(" + NAME_REGEX + "[^)]{0,200}REQUIRED", text),
-                // Count FetchContent dependencies too. If one is not installed, CMake tries to
-                // download it.
+                // Libraries declared with CMake's FetchContent must be installed too. Otherwise
+                // CMake tries to download them during the build.
                 findAll("(?i)FetchContent_Declare ?\\(\\s*+" + NAME_REGEX, text),
                 findAll("(?i)(pkg[-_]?config)", text)
                     .limit(1)
@@ -91,10 +92,11 @@ record BuildScriptScanner(String text) {
 
   /// Looks up the conda package that provides a library or program.
   ///
-  /// Never returns git or pkg-config, which builds get separately. Never returns libiconv: Linux
-  /// does not need it, and its header would shadow glibc's.
+  /// Returns empty for git and pkg-config, because asaman adds them automatically where needed.
+  /// Also returns empty for libiconv, whose `iconv.h` would hide the one that glibc already
+  /// provides.
   private static Optional<CondaRequirement> findKnownPackage(Kind kind, String name) {
-    return DistroPackageNames.findCondaPackage(kind, name)
+    return DistroPackageLookup.findCondaPackage(kind, name)
         .filter(packageName -> !List.of("git", "pkg-config", "libiconv").contains(packageName))
         .map(CondaRequirement.Kind.FOUND::of);
   }

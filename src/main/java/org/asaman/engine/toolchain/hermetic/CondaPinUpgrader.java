@@ -19,16 +19,15 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Upgrades selected conda packages for one Python package's build, changing as few other pins as
-/// possible. If a library cannot reach its newest version, tells the user why.
+/// Upgrades conda packages, such as OpenSSL, that are pinned for building one Python package.
 ///
-/// @param lockedPackage the lock file entry with the current pins
-/// @param source the package's source code, which may constrain library versions
+/// Changes as few other conda packages as possible. If the newest version cannot be used, tells the
+/// user why.
 public record CondaPinUpgrader(
     CacheStore store,
     CondaToolchainProvider toolchainProvider,
     Map<String, String> markers,
-    CondaUpgradeScope scope,
+    CondaPackageUpgradeFilter scope,
     LockedPackage lockedPackage,
     SourcePackage source,
     ProgressListener listener) {
@@ -95,10 +94,10 @@ public record CondaPinUpgrader(
         .toList();
   }
 
-  /// Prints which package kept each library from being upgraded to its newest version.
+  /// Prints the package that blocks the upgrade of each library.
   ///
-  /// If possible, names a package from another project. Saying that `libxml2-devel` holds back
-  /// `libxml2` would not help, because their versions always have to match.
+  /// Avoids naming the library's own subpackages if possible. For example, `libxml2-devel` always
+  /// requires the same version of `libxml2`, so it is not the real cause.
   private void report(
       List<CondaSolverResult.HeldBackPackage> heldBack,
       PinnedToolchain toolchain,

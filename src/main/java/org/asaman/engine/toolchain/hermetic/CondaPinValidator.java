@@ -22,10 +22,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
-/// Checks that a build needs every conda package and environment variable that the build lock lists
-/// for it. The need can come from the source code or from the user's settings.
+/// Rejects unneeded conda packages and environment variables in a build lock. Each one must be
+/// required by the package's source code or by the user's settings.
 ///
-/// Also checks library versions against the `libraries` setting.
+/// Also checks that the pinned library versions satisfy the user's `libraries` setting.
 public final class CondaPinValidator {
   private final CacheStore store;
   private final CondaToolchainProvider toolchainProvider;
@@ -45,10 +45,8 @@ public final class CondaPinValidator {
   /// Throws if `pinFile` lists a conda package or environment variable that the build does not
   /// need.
   ///
-  /// Most builds pin the same packages. This method is synchronized so that one thread checks them,
-  /// and the other threads reuse the cached result.
-  ///
-  /// @param toolchain all conda packages of the build, including Python
+  /// This method is synchronized to avoid duplicate work: concurrent builds usually pin the same
+  /// packages, so later threads can reuse the first thread's cached result.
   public synchronized void validate(
       PinnedBuildInputsFile pinFile,
       SourcePackage source,
@@ -109,10 +107,10 @@ public final class CondaPinValidator {
     }
   }
 
-  /// Throws if the pinned packages violate a version constraint in the `libraries` setting.
+  /// Throws if the pinned conda packages violate a version constraint in the `libraries` setting.
   ///
-  /// When verifying wheels, also checks the Python and compiler versions. Ordinary builds skip this
-  /// extra check, because it has to wait until Python and the compilers are downloaded.
+  /// Strict mode, which is used to verify wheels, also checks the versions of Python and the
+  /// compilers. Ordinary builds skip that check to avoid waiting for these packages to download.
   private void checkVersionConstraints(
       PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
@@ -121,9 +119,9 @@ public final class CondaPinValidator {
     List<CondaRequirement> constraints =
         new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
     if (pinFile.strict()) {
-      // Skip glibc (SYSROOT): its version was checked when the build lock was parsed. The check
-      // below also rejects other copies of a library's files, but packages may legitimately ship
-      // their own version of glibc's `iconv`.
+      // Skip glibc (SYSROOT), whose version was already checked when the build lock was parsed.
+      // Checking it here could give a false error: `findViolations` rejects duplicates of a
+      // library's files, and both glibc and other packages ship `iconv`.
       spec.versions().keySet().stream()
           .filter(component -> component != ToolchainSpec.Component.SYSROOT)
           .filter(component -> component != ToolchainSpec.Component.RUST || collector.needsRust())
@@ -146,15 +144,15 @@ public final class CondaPinValidator {
 
   /// Returns the pinned conda packages that the build does not need.
   ///
-  /// Finding every needed library is slow: it takes a source scan and a conda-forge lookup. Those
-  /// steps run only if some packages still appear unneeded after the quick checks.
+  /// First rules out the compilers and the libraries in the user's settings. Only if packages
+  /// remain does it run the slow library detection, which scans the source and queries conda-forge.
   private List<CondaPackage> findUnneeded(
       PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
       PinnedToolchain toolchain,
       CachePolicy cachePolicy) {
-    // The `git` package is needed to build a project folder. A build record does not say whether
-    // the source was a folder, so a build record may always list `git`.
+    // Always allow `git` if the pins come from a wheel's `.build.json` file. Builds of local
+    // projects need git, and that file does not say whether the wheel came from a local project.
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(
@@ -179,14 +177,15 @@ public final class CondaPinValidator {
         requirements.addAll(collector.detectUnmappedLibraries(condaForgeLibraries));
       }
     }
-    // A package is also needed if another package's pkg-config (.pc) file requires it. Ignore the
-    // .pc files of unneeded packages, so that they cannot make themselves look needed.
+    // A needed package can require more packages through its pkg-config (.pc) files. Add those
+    // until no more are found. Read only the files of needed packages, so that an injected package
+    // cannot vouch for itself.
     do {
       unneededPackages = toolchainProvider.findUnneeded(toolchain, requirements, CachePolicy.USE);
     } while (!unneededPackages.isEmpty()
         && requirements.addAll(
             collector.findPkgConfigProviders(
-                new LibraryCompatibilityCheck(
+                new CondaLibraryConsistencyCheck(
                         toolchainProvider.readContents(toolchain.without(unneededPackages)))
                     .findRequiredModules(libraries))));
     return unneededPackages;

@@ -14,7 +14,7 @@ import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.requirements.ProjectName;
@@ -24,7 +24,8 @@ import org.asaman.formats.requirements.Version;
 /// Collects the conda requirements of a build from the package's source and settings.
 record CondaRequirementCollector(
     SourcePackage source, NativeDependencyScanner scanner, Map<String, String> markers) {
-  /// The packages that build scripts assume on any system with a compiler.
+  /// The conda packages that are installed along with the compiler, because build scripts use them
+  /// without declaring them.
   private static final List<String> STANDARD_BUILD_TOOLS =
       List.of("diffutils", "gawk", "gzip", "make", "patch", "pkg-config", "which", "zlib");
 
@@ -72,10 +73,10 @@ record CondaRequirementCollector(
             .anyMatch("rust"::equals);
   }
 
-  /// Returns the native libraries that the project seems to need.
+  /// Guesses which native libraries the project needs.
   ///
-  /// Starts with the `[external]` table of `pyproject.toml`. Without that table, starts with the
-  /// project's dependencies on conda-forge. Then adds libraries found by scanning the source files.
+  /// Combines a scan of the source files with the `[external]` table of `pyproject.toml` (PEP 725).
+  /// If that table is missing, uses the dependencies of the project's conda-forge package instead.
   List<CondaRequirement> detectLibraries(Function<Release, List<String>> condaForgeLibraries) {
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ false);
   }
@@ -83,8 +84,8 @@ record CondaRequirementCollector(
   /// Returns every native library that the package might need, including all those that its build
   /// scripts mention.
   ///
-  /// Used to validate the build lock. Normal detection would be too strict for that, because it
-  /// relies on conda-forge data that may have changed since locking.
+  /// The libraries in a build lock are validated against this list. The list is generous, so that a
+  /// build lock stays valid when conda-forge's metadata changes.
   List<CondaRequirement> detectAllCandidates(Function<Release, List<String>> condaForgeLibraries) {
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ true);
   }
@@ -104,7 +105,7 @@ record CondaRequirementCollector(
             .map(CondaRequirement.Kind.FOUND::of)
             .flatMap(CondaRequirementCollector::applyLibraryMapping)
             .toList();
-    Set<String> declaredBaseNames = LibraryCompatibilityCheck.baseNames(declaredLibraries);
+    Set<String> declaredBaseNames = CondaLibraryConsistencyCheck.baseNames(declaredLibraries);
     Stream<CondaRequirement> scannedLibraries =
         Stream.concat(
                 scanner.scan().byHeaders().stream(),
@@ -117,12 +118,12 @@ record CondaRequirementCollector(
                 includeAllScanned
                     || requirement
                         .names()
-                        .map(LibraryCompatibilityCheck::baseName)
+                        .map(CondaLibraryConsistencyCheck::baseName)
                         .noneMatch(declaredBaseNames::contains));
     Stream<CondaRequirement> impliedLibraries =
         Stream.of(
-                // Always include the libraries from asaman's built-in defaults for this project.
-                // Even a build lock that predates those defaults may pin the same libraries.
+                // Add the libraries that asaman's defaults.toml lists for this package. Do so even
+                // for build locks older than that file, because they may pin these libraries too.
                 release.flatMap(sourceRelease ->
                     HermeticBuildRules.SECOND
                         .defaults(LinuxTargetPlatform.BUILD_HOST)
@@ -143,14 +144,16 @@ record CondaRequirementCollector(
     return removeOverridden(
         pkgConfigNames.stream()
             .flatMap(name ->
-                BuildScriptScanner.findOrGuessPackage(DistroPackageNames.Kind.DEPENDENCY, name)
+                BuildScriptScanner.findOrGuessPackage(DistroPackageLookup.Kind.DEPENDENCY, name)
                     .stream())
             .flatMap(CondaRequirementCollector::applyLibraryMapping));
   }
 
-  /// Returns the native libraries that the project declares, under their original conda package
-  /// names. asaman now maps some of these names to other packages, but old build locks may still
-  /// pin the originals.
+  /// Returns the conda packages for the native libraries that the project declares, without any
+  /// substitutions.
+  ///
+  /// asaman normally replaces some of these packages with alternatives. Older versions did not, so
+  /// their build locks may pin the declared packages.
   List<CondaRequirement> detectUnmappedLibraries(
       Function<Release, List<String>> condaForgeLibraries) {
     return removeOverridden(
@@ -190,10 +193,10 @@ record CondaRequirementCollector(
         .orElseGet(() -> Stream.of(requirement));
   }
 
-  /// Drops detected libraries that the user has overridden in the `libraries` setting.
+  /// Removes an auto-detected library if the user's `libraries` setting also names it, so that the
+  /// user's choice wins. The name `libxml2` also matches `libxml2-devel` and `libxml2-16`.
   ///
-  /// For example, an entry for `libxml2` drops `libxml2`, `libxml2-devel` and `libxml2-16`. Setting
-  /// `libraries = []` drops everything.
+  /// With `libraries = []`, removes all auto-detected libraries.
   private List<CondaRequirement> removeOverridden(Stream<CondaRequirement> requirements) {
     Set<String> configuredNames =
         librariesSetting().map(PackageBuildConfig::libraryName).collect(Collectors.toSet());

@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Looks up the conda packages that a build needs in `needs.tsv`, a hand-written table that fills
-/// gaps in conda-forge's metadata.
+/// Looks up the conda packages that a build needs. The data comes from `needs.tsv`, a hand-written
+/// supplement to conda-forge's metadata.
 ///
-/// Each constant is a kind of lookup key: a native library, a Python project, a Rust crate, or a
-/// word in `setup.py`.
+/// The constants select what to search by: the name of a native library, Python project or Rust
+/// crate, or a word that appears in `setup.py`.
 enum KnownNativeDependencies {
   LIBRARY,
   PROJECT,
@@ -24,8 +24,8 @@ enum KnownNativeDependencies {
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 
-  /// Returns the conda packages from the rows of `needs.tsv` whose name passes `nameFilter`.
-  /// Returns an empty `Optional` if there is no such row.
+  /// Returns the conda packages needed for every name that matches `nameFilter`. For example, the
+  /// library `blas` needs `openblas`. Returns `Optional.empty()` if no known name matches.
   Optional<List<String>> findPackages(Predicate<String> nameFilter) {
     return ROWS.stream()
         .filter(row -> row.get(0).equalsIgnoreCase(name()) && nameFilter.test(row.get(1)))

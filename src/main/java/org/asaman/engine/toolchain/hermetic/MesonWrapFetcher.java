@@ -46,10 +46,11 @@ public record MesonWrapFetcher(
   /// An archive to download, with its URLs in the order in which Meson tries them.
   private record Download(String name, String sha256, List<String> urls) {}
 
-  /// Downloads the Meson subproject archives, and returns the source with their hashes pinned.
+  /// Downloads the Meson subproject archives, and returns a copy of the source package that records
+  /// their hashes.
   ///
-  /// A failed download is only a warning, because Meson often needs a subproject only as a
-  /// fallback. A hash mismatch is an error.
+  /// A hash mismatch is an error. A failed download causes only a warning, because Meson can often
+  /// use an installed library instead.
   public SourcePackage fetchAndPin(ProgressListener listener) {
     List<MesonWrapArchive> wraps = new ArrayList<>();
     for (Download download : findDownloads(/* includeVendored= */ false)) {
@@ -73,8 +74,8 @@ public record MesonWrapFetcher(
     return withWraps(wraps);
   }
 
-  /// Downloads the Meson subproject archives that `pinFile` lists. Throws unless a `.wrap` file in
-  /// the source declares the same name and hash.
+  /// Downloads the pinned archives of Meson subprojects. Throws if an archive's name and hash do
+  /// not appear in any of the package's `.wrap` files.
   public SourcePackage fetchPinned(
       PinnedBuildInputsFile pinFile, List<MesonWrapArchive> pinnedWraps) {
     List<Download> downloads =
@@ -92,8 +93,8 @@ public record MesonWrapFetcher(
 
   private SourcePackage withWraps(List<MesonWrapArchive> wraps) {
     if (!wraps.isEmpty()) {
-      // Store each source file in the cache. The build needs the files there to create a source
-      // tree that includes the Meson subproject archives.
+      // The subproject archives are later added to the cached copy of the source tree, so make sure
+      // that this copy is complete.
       sourceFetcher.inputDirectory(source).storeFiles();
     }
     return source.with(new PackagePins(source.pins().packages(), source.pins().switches(), wraps));
@@ -126,10 +127,10 @@ public record MesonWrapFetcher(
     throw failure;
   }
 
-  /// Returns the archives that the source's `.wrap` files declare.
+  /// Returns the subproject archives that the package's Meson `.wrap` files declare.
   ///
-  /// @param includeVendored true to also list subprojects that the source already contains. For
-  ///   example, an sdist may contain a subproject that had to be downloaded for the git checkout
+  /// @param includeVendored true to also list subprojects whose code is already in the source tree.
+  ///   An sdist may contain a subproject that its git repository lacks
   private List<Download> findDownloads(boolean includeVendored) {
     if (new MerkleTreeStore(sourceFetcher.store())
             .findFile(source.tree(), source.resolveProjectPath("meson.build"))

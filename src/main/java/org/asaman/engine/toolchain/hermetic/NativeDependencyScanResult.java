@@ -17,7 +17,7 @@ import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 
@@ -26,8 +26,9 @@ import org.asaman.formats.requirements.Requirement;
 /// Do not rename these fields: they are the JSON keys in the cache.
 ///
 /// @param nativeCode true if the source has C, C++, Cython or Rust files
-/// @param byHeaders the conda packages inferred from unconditional `#include` lines
-/// @param byScripts the conda packages inferred from build scripts; some may be optional
+/// @param byHeaders the libraries whose headers the source includes outside any `#if`
+/// @param byScripts the libraries that build scripts such as `setup.py` mention; some may be
+///   optional
 record NativeDependencyScanResult(
     boolean nativeCode,
     boolean fortran,
@@ -57,8 +58,8 @@ record NativeDependencyScanResult(
           "(?m)(?:^|['\"])[ \\t]*+(?:#[ \\t]*+(ifndef|if|el|endif)|(?:#[ \\t]*+include|cdef extern from)[ \\t]*+[<\"']{1,2}([\\w./+-]{1,100}))");
 
   static NativeDependencyScanResult of(SourcePackage source, CacheStore store) {
-    // Increment the number in this key whenever the scan or the data of `DistroPackageNames`
-    // changes.
+    // The number is a cache version. Increment it after changing the scanner or the package names
+    // in `system-packages.tsv`.
     Digest key = Digest.ofUtf8("source scan 4\n" + source.tree() + source.config().directory());
     return JsonCache.getOrCompute(
         store, key, NativeDependencyScanResult.class, () -> scan(source, store));
@@ -80,7 +81,7 @@ record NativeDependencyScanResult(
             (path, text) -> {
               findUnconditionalIncludes(text).stream()
                   .filter(header ->
-                      DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header)
+                      DistroPackageLookup.findCondaPackage(DistroPackageLookup.Kind.HEADER, header)
                           .isPresent())
                   .forEach(header -> addBounded(headers, header, 100 * MAX_SCRIPT_REQUIREMENTS));
               if (BuildScriptScanner.isBuildScript(path)) {
@@ -93,27 +94,29 @@ record NativeDependencyScanResult(
         store);
     Set<String> sourceFileNames =
         paths.stream().map(NativeDependencyScanResult::fileName).collect(Collectors.toSet());
-    // Skip vendored libraries, recognized by their main header or by a folder with their name.
+    // Skip libraries that the source tree already contains. For example, a `zlib.h` file or a
+    // `vendor/zlib` folder shows that it contains zlib.
     findHeaderProviders(sourceFileNames.stream()).forEach(scriptRequirements::remove);
     Set<String> vendoredProjects =
         paths.stream()
             .flatMap(path -> OPTIONAL_FOLDER_PATTERN.matcher(path).results())
             .map(match ->
-                LibraryCompatibilityCheck.baseName(match.group(1).toLowerCase(Locale.ROOT)))
+                CondaLibraryConsistencyCheck.baseName(match.group(1).toLowerCase(Locale.ROOT)))
             .collect(Collectors.toSet());
     scriptRequirements.removeIf(requirement ->
         requirement
             .names()
-            .map(LibraryCompatibilityCheck::baseName)
+            .map(CondaLibraryConsistencyCheck::baseName)
             .anyMatch(vendoredProjects::contains));
-    // Skip libraries that Python build requirements provide, such as numpy and pybind11.
+    // A library such as numpy or pybind11 needs no conda package if `build-system.requires` already
+    // installs it.
     source.buildSystem().requires().stream()
         .map(text -> Requirement.parse(text).name().value())
         .forEach(tool ->
             scriptRequirements.removeIf(requirement ->
                 requirement
                     .names()
-                    .map(LibraryCompatibilityCheck::baseName)
+                    .map(CondaLibraryConsistencyCheck::baseName)
                     .anyMatch(tool::equals)));
     return new NativeDependencyScanResult(
         paths.stream().anyMatch(NATIVE_SOURCE_PATTERN.asMatchPredicate()),
@@ -139,7 +142,7 @@ record NativeDependencyScanResult(
   private static List<CondaRequirement> findHeaderProviders(Stream<String> headers) {
     return headers
         .flatMap(header ->
-            DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).stream())
+            DistroPackageLookup.findCondaPackage(DistroPackageLookup.Kind.HEADER, header).stream())
         .distinct()
         .map(CondaRequirement.Kind.FOUND::of)
         .toList();

@@ -14,7 +14,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
-import org.asaman.engine.lock.file.LockHeader;
+import org.asaman.engine.lock.file.BuildLockHeader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -71,11 +71,10 @@ public final class NativeDependencyScanner {
   }
 
   /// Reads `pyproject.build.toml`, which pins the project's build tools. Returns empty if the file
-  /// is missing.
+  /// is missing or invalid.
   ///
-  /// An invalid file normally counts as missing. If it was written for `--hermetic` builds, this
-  /// method throws, because ignoring the pinned compilers would weaken the verification of native
-  /// code.
+  /// Throws instead if the invalid file was created with `--hermetic`. Such a file pins the
+  /// compilers, which are needed to verify native code strictly.
   public Optional<MultiTargetBuildLock> readProjectLock() {
     if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
@@ -89,7 +88,7 @@ public final class NativeDependencyScanner {
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(BuildLockReader.readProject(text));
     } catch (AsamanException e) {
-      if (LockHeader.isHermetic(text)) {
+      if (BuildLockHeader.isHermetic(text)) {
         throw e;
       }
       return Optional.empty();
@@ -160,7 +159,10 @@ public final class NativeDependencyScanner {
   }
 
   /// Converts a PEP 725 version range to conda syntax. A bare `3.1` becomes `=3.1`, which allows
-  /// any 3.1.x. An invalid range is dropped, so that conda cannot mistake it for a URL.
+  /// any 3.1.x.
+  ///
+  /// Returns an empty string for invalid text. Otherwise a package could pass a URL to conda in
+  /// place of a version.
   private static String toCondaConstraint(String versions) {
     String text = versions.replaceAll("\\s", "").replaceFirst("^v?(?=\\d)", "=");
     return text.length() <= 100 && (text + ",").matches("(([<>]=?|[=!~]?=)\\d[\\w.*]*+,)+")

@@ -54,8 +54,8 @@ public enum LinuxTargetPlatform {
                     .formatted(name, LINUX_X86_64, LINUX_AARCH64)));
   }
 
-  /// Returns the platform part of a message such as "3.12 on linux-aarch64". Returns an empty
-  /// string if the only platform is the default, linux-x86_64.
+  /// Returns text to append to a message, such as " on linux-aarch64". Returns an empty string if
+  /// the only platform is the default, linux-x86_64.
   public static String messageSuffix(Collection<LinuxTargetPlatform> platforms) {
     return platforms.stream().allMatch(BUILD_HOST::equals)
         ? ""

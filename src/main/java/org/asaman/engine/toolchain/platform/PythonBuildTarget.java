@@ -1,7 +1,7 @@
 package org.asaman.engine.toolchain.platform;
 
 import java.util.List;
-import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.PythonVersionName;
 
 /// A Python version and a platform to build wheels for. `asaman lock --hermetic` pins the build
@@ -10,10 +10,10 @@ import org.asaman.formats.config.PythonVersionName;
 /// @param python the minor version, such as `3.14` or `3.14t`
 
 public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
-  /// Creates an instance from a platform name such as `linux-aarch64`.
+  /// Creates a target from a Python version and a platform name such as `linux-aarch64`.
   ///
-  /// An unknown platform, such as macOS, is treated as linux-x86_64. This cannot clash with a real
-  /// Linux target, because a build lock created on macOS has only one platform.
+  /// Unknown platforms, such as macOS, get `linux-x86_64` as a placeholder. This is safe, because a
+  /// build lock never mixes such a platform with other platforms.
   public static PythonBuildTarget of(String python, String platform) {
     return new PythonBuildTarget(
         python, LinuxTargetPlatform.find(platform).orElse(LinuxTargetPlatform.BUILD_HOST));
@@ -28,7 +28,7 @@ public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
   }
 
   /// Returns true if the `only-binary` entry applies to this Python version and platform.
-  public boolean isCoveredBy(OnlyBinaryEntry entry) {
+  public boolean isCoveredBy(OnlyBinaryOptionValue entry) {
     return entry.platform().map(platform.toString()::equals).orElse(true)
         && entry.python().map(python::equals).orElse(true);
   }

@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.process.ProgramRunner;
 import tools.jackson.databind.JsonNode;
 
 /// Parses the JSON that asaman's `describe.py` script prints about a Python interpreter.
 record InterpreterInfoParser(
-    JsonNode info, ProcessExecutionContext context, HostFileCache fileCache) {
+    JsonNode info, ProgramRunner context, FileDependentResultCache fileCache) {
 
   /// Validates and converts the JSON description of an interpreter. The JSON is untrusted, because
   /// the interpreter may come from a container image.
@@ -40,7 +40,7 @@ record InterpreterInfoParser(
         new PythonInstallation(
             path("binary_prefix"),
             path("configured_prefix"),
-            new PythonSharedLibraryPath(paths("library_path"))),
+            new PythonLdLibraryPath(paths("library_path"))),
         text("site_packages"),
         text("cache_tag"),
         text("platform"),

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 
 /// Finds the folders that hold libpython, for interpreters that need `LD_LIBRARY_PATH` to start.
-record LibpythonFinder(ProcessExecutionContext context) {
+record LibpythonFinder(ProgramRunner context) {
 
   /// Returns the absolute folders in `LD_LIBRARY_PATH`. Relative ones are dropped, because they
   /// would load code from the working directory.
-  static PythonSharedLibraryPath fromEnvironment(Map<String, String> environment) {
-    return new PythonSharedLibraryPath(
-        Stream.of(environment.getOrDefault(PythonSharedLibraryPath.LD_LIBRARY_PATH, "").split(":"))
+  static PythonLdLibraryPath fromEnvironment(Map<String, String> environment) {
+    return new PythonLdLibraryPath(
+        Stream.of(environment.getOrDefault(PythonLdLibraryPath.LD_LIBRARY_PATH, "").split(":"))
             .filter(folder -> folder.startsWith("/") && !folder.contains("\0"))
             .map(Path::of)
             .toList());
@@ -24,8 +24,8 @@ record LibpythonFinder(ProcessExecutionContext context) {
 
   /// Returns a Python's existing `lib` and `lib64` folders, such as `/opt/py/lib` for
   /// `/opt/py/bin/python`. Resolves symlinks in `program` first.
-  PythonSharedLibraryPath findLibraryPath(Path program) {
-    return new PythonSharedLibraryPath(
+  PythonLdLibraryPath findLibraryPath(Path program) {
+    return new PythonLdLibraryPath(
         realPath(program).map(Path::getParent).stream()
             .flatMap(bin -> Stream.of("lib", "lib64").map(bin::resolveSibling))
             .filter(folder -> Files.isDirectory(context.toHostPath(folder)))
@@ -34,17 +34,15 @@ record LibpythonFinder(ProcessExecutionContext context) {
             .toList());
   }
 
-  /// Returns true if Python has its own libpython, but loaded the one of another installation.
-  ///
-  /// @param library the libpython that was loaded
-  /// @param binary the Python executable
-  boolean isFromOtherInstallation(Path library, Path binary) {
+  /// Returns true if a Python executable loaded another installation's libpython instead of its
+  /// own.
+  boolean isFromOtherInstallation(Path loadedLibpython, Path pythonExecutable) {
     List<Path> ownLibraries =
-        findLibraryPath(binary).folders().stream()
-            .map(folder -> folder.resolve(String.valueOf(library.getFileName())))
+        findLibraryPath(pythonExecutable).folders().stream()
+            .map(folder -> folder.resolve(String.valueOf(loadedLibpython.getFileName())))
             .flatMap(file -> realPath(file).stream())
             .toList();
-    return !ownLibraries.isEmpty() && !ownLibraries.contains(library);
+    return !ownLibraries.isEmpty() && !ownLibraries.contains(loadedLibpython);
   }
 
   /// Returns the path with symlinks resolved, or empty if it does not exist. If the user passed

@@ -2,11 +2,10 @@ package org.asaman.engine.toolchain.python;
 
 import java.nio.file.Path;
 
-/// The location of a Python installation. Because of symlinks, the two prefixes may be different
-/// paths to the same folder.
+/// The location of a Python installation.
 ///
-/// @param prefix the value of `sys.base_prefix` during builds, which run the real Python binary
-///   rather than a symlink
-/// @param configuredPrefix the `--prefix` that this Python was compiled with
+/// @param prefix the value of `sys.base_prefix` during builds
+/// @param configuredPrefix the `--prefix` that this Python was compiled with. It may be a symlink
+///   to the same folder
 public record PythonInstallation(
-    Path prefix, Path configuredPrefix, PythonSharedLibraryPath libraryPath) {}
+    Path prefix, Path configuredPrefix, PythonLdLibraryPath libraryPath) {}

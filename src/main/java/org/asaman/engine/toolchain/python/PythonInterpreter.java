@@ -6,31 +6,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelTag;
 
-/// The properties of a Python interpreter, collected by running it once.
+/// The properties of a Python interpreter, collected by running it once. If the interpreter is in a
+/// container image (`--root`), all paths are paths inside that image.
 ///
-/// @param executable the program to start, such as `.venv/bin/python`; never a wrapper such as a
-///   pyenv shim
-/// @param binary `executable` with symlinks resolved; new virtual environments link to this file
-/// @param prefix `sys.prefix`, which differs from `basePrefix` in a virtual environment
+/// @param executable the program to start, such as `.venv/bin/python`; never a pyenv shim or
+///   similar wrapper
+/// @param binary the executable's path with symlinks resolved
+/// @param prefix the value of `sys.prefix`
 /// @param sitePackages the path of `site-packages`, relative to a virtual environment's root
 /// @param cacheTag the tag in `.pyc` file names, such as `cpython-312`; empty if bytecode is not
 ///   cached
-/// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
+/// @param platform the value of `sysconfig.get_platform()`, such as `linux-x86_64`
 /// @param libc the C library and its version, such as `glibc 2.36`; empty if unknown
 /// @param libraries shared libraries such as libpython; empty for a statically linked Python
 /// @param configVars the `sysconfig` variables that affect extension modules
 /// @param markers the environment marker values of PEP 508
 /// @param fingerprint sorted `key=value` lines with every property that can affect a wheel
-/// @param context where the interpreter runs: on the host, or in the file system given with
-///   `--root`. All paths are as seen from there.
 public record PythonInterpreter(
     Path executable,
     Path binary,
@@ -45,13 +44,13 @@ public record PythonInterpreter(
     SortedMap<String, String> configVars,
     SortedMap<String, String> markers,
     String fingerprint,
-    ProcessExecutionContext context) {
+    ProgramRunner context) {
 
   /// Finds an interpreter on the host and runs it to collect its properties.
   ///
   /// @param pathOrName a path, a program name on `PATH`, or a version such as `3.12`
   public static PythonInterpreter probe(String pathOrName, Map<String, String> environment) {
-    return probe(pathOrName, environment, ProcessExecutionContext.HOST, HostFileCache.disabled());
+    return probe(pathOrName, environment, ProgramRunner.HOST, FileDependentResultCache.disabled());
   }
 
   /// Finds an interpreter and runs it to collect its properties.
@@ -61,11 +60,11 @@ public record PythonInterpreter(
   public static PythonInterpreter probe(
       String pathOrName,
       Map<String, String> environment,
-      ProcessExecutionContext context,
-      HostFileCache fileCache) {
+      ProgramRunner context,
+      FileDependentResultCache fileCache) {
     String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
     return new PythonInterpreterInspector(
-            program, environment, context, PythonSharedLibraryPath.NONE)
+            program, environment, context, PythonLdLibraryPath.NONE)
         .run(fileCache);
   }
 
@@ -101,15 +100,16 @@ public record PythonInterpreter(
   }
 
   /// Returns the folders that must be on `LD_LIBRARY_PATH` to start this interpreter.
-  public PythonSharedLibraryPath libraryPath() {
+  public PythonLdLibraryPath libraryPath() {
     return installation.libraryPath();
   }
 
-  /// Returns the folders to add to `LD_LIBRARY_PATH` for a process on the host. Returns none if the
-  /// interpreter comes from `--root`: an untrusted image must not choose the libraries that the
-  /// host loads.
-  public PythonSharedLibraryPath hostLibraryPath() {
-    return context.isHost() ? libraryPath() : PythonSharedLibraryPath.NONE;
+  /// Returns the folders to add to `LD_LIBRARY_PATH` for a process outside the sandbox.
+  ///
+  /// The result is empty if this Python comes from a container image. Otherwise an untrusted image
+  /// could choose the libraries that the process loads.
+  public PythonLdLibraryPath hostLibraryPath() {
+    return context.isHost() ? libraryPath() : PythonLdLibraryPath.NONE;
   }
 
   /// Returns the interpreter's executable and installation folders. A sandbox must expose them at

@@ -13,14 +13,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.resource.ClasspathResources;
@@ -35,8 +35,8 @@ import tools.jackson.databind.node.ObjectNode;
 record PythonInterpreterInspector(
     String pathOrName,
     Map<String, String> environment,
-    ProcessExecutionContext context,
-    PythonSharedLibraryPath libraryPath) {
+    ProgramRunner context,
+    PythonLdLibraryPath libraryPath) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String HINT = "pass a Python 3.8 or newer with --python";
   private static final int EXIT_COMMAND_NOT_FOUND = 127;
@@ -55,7 +55,7 @@ record PythonInterpreterInspector(
     environment = context.environment(environment);
   }
 
-  PythonInterpreter run(HostFileCache fileCache) {
+  PythonInterpreter run(FileDependentResultCache fileCache) {
     Path program = locate();
     String cacheKey =
         String.join(
@@ -72,7 +72,7 @@ record PythonInterpreterInspector(
                 cacheKey,
                 () -> {
                   JsonNode freshInfo = describe(program);
-                  return new HostFileCache.ProgramOutput(
+                  return new FileDependentResultCache.ProgramOutput(
                       freshInfo.toString(), cacheDependencies(program, freshInfo));
                 }));
     if (context.isHost()) {
@@ -98,16 +98,16 @@ record PythonInterpreterInspector(
   /// Runs `describe.py`, which prints the interpreter's properties as JSON.
   ///
   /// If Python fails to start or loads the wrong libpython, retries with Python's `lib` folders on
-  /// `LD_LIBRARY_PATH`. The first try avoids that variable, because it would have to be set in
-  /// every build too.
+  /// `LD_LIBRARY_PATH`. This is a last resort, because every build with this Python then gets the
+  /// same `LD_LIBRARY_PATH`.
   private JsonNode describe(Path program) {
     LibpythonFinder libraryFinder = new LibpythonFinder(context);
     ChildProcess.ProcessResult result = runScript(program, "describe.py");
     if (result.exitCode() != 0) {
-      // Python may have failed to load libpython. To find libpython, we need the path of the real
-      // Python binary, but `program` may be a wrapper or a copy. So retry with the user's
-      // LD_LIBRARY_PATH, and ask Python for the real path.
-      PythonSharedLibraryPath callerLibraryPath = LibpythonFinder.fromEnvironment(environment);
+      // Python may have failed because it could not find libpython. Retry with the user's
+      // LD_LIBRARY_PATH, and ask Python where its binary is, since `program` may be a wrapper. Then
+      // use that location to find libpython.
+      PythonLdLibraryPath callerLibraryPath = LibpythonFinder.fromEnvironment(environment);
       ChildProcess.ProcessResult retryResult =
           callerLibraryPath.folders().isEmpty()
               ? result
@@ -128,7 +128,7 @@ record PythonInterpreterInspector(
         : info;
   }
 
-  private JsonNode describe(Path program, PythonSharedLibraryPath ownLibraryPath) {
+  private JsonNode describe(Path program, PythonLdLibraryPath ownLibraryPath) {
     ObjectNode info = (ObjectNode) parseOutput(runDescribeScript(program, ownLibraryPath));
     ownLibraryPath.folders().stream()
         .map(Path::toString)
@@ -144,13 +144,12 @@ record PythonInterpreterInspector(
     }
   }
 
-  /// Returns the files whose modification invalidates the cached information about an interpreter.
-  /// Examples are its binary and `pyvenv.cfg`.
+  /// Returns the files to watch for changes, such as the Python binary and `pyvenv.cfg`. A change
+  /// invalidates the cached information about the interpreter.
   ///
-  /// Returns empty, which disables caching, in two cases:
-  /// - The interpreter is inside an image.
-  /// - The program is a wrapper script, which could start a different Python next time. pyenv shims
-  ///   are exempt, because their version files are tracked.
+  /// An empty result disables caching. This applies to a Python in a container image. It also
+  /// applies to a wrapper script other than a pyenv shim, because the script could start a
+  /// different Python next time.
   private Optional<List<Path>> cacheDependencies(Path program, JsonNode info) {
     Path binary = Path.of(info.path("binary").asString(""));
     Path folder = program.resolveSibling("");
@@ -228,7 +227,7 @@ record PythonInterpreterInspector(
   }
 
   private ChildProcess.ProcessResult runDescribeScript(
-      Path program, PythonSharedLibraryPath candidateLibraryPath) {
+      Path program, PythonLdLibraryPath candidateLibraryPath) {
     return new PythonInterpreterInspector(pathOrName, environment, context, candidateLibraryPath)
         .runScript(program, "describe.py");
   }
@@ -294,7 +293,7 @@ record PythonInterpreterInspector(
         result.exitCode() == EXIT_COMMAND_NOT_FOUND
             ? text.lines().findFirst().orElse("")
             : lastLine(text);
-    return PrintableText.truncate(line, MAX_MESSAGE_LENGTH);
+    return DisplayTextSanitizer.truncate(line, MAX_MESSAGE_LENGTH);
   }
 
   private static String lastLine(String text) {

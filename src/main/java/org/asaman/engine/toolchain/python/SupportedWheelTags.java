@@ -28,8 +28,8 @@ public record SupportedWheelTags(
   private static final Map<Integer, String> LEGACY_MANYLINUX_PREFIXES =
       Map.of(17, "manylinux2014_", 12, "manylinux2010_", 5, "manylinux1_");
 
-  /// The oldest OS release to compute wheel tags for. On Linux, 17 means glibc 2.17, the oldest
-  /// glibc that asaman builds on. On macOS, it means Darwin 17.
+  /// The oldest OS release to compute wheel tags for. The same number serves both systems: glibc
+  /// 2.17 on Linux (asaman's minimum), and kernel version 17 on macOS.
   private static final int OLDEST_OS_RELEASE = 17;
 
   private static final int NEWEST_OS_RELEASE = 60;
@@ -63,8 +63,8 @@ public record SupportedWheelTags(
         markers);
   }
 
-  /// Returns the wheel tags that this Python would support on other OS releases: one set per glibc
-  /// or macOS version, newest first.
+  /// Returns a copy of this object for each glibc or macOS version, newest first. Each copy has the
+  /// tags that the same Python would support on that version.
   public Stream<SupportedWheelTags> acrossOsReleases() {
     return descendingRange(NEWEST_OS_RELEASE, OLDEST_OS_RELEASE)
         .mapToObj(release ->
@@ -155,8 +155,8 @@ public record SupportedWheelTags(
             }
           });
     } else {
-      // Without glibc, assume musl 1.2, the current series since 2020. musl does not report its
-      // version.
+      // The C library is not glibc, so assume musl. musl has no API to query its version, so assume
+      // 1.2, which has been current since 2020.
       descendingRange(2, 0)
           .forEach(minor -> platforms.add("musllinux_1_" + minor + "_" + architecture));
     }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.rules.Ledger;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FolderTree;
@@ -62,13 +62,13 @@ public final class BasePython {
         Stream.iterate(home, folder -> folder != null && folder.getNameCount() > 0, Path::getParent)
             .toList();
     String version = python.name().minor();
-    return !RealPath.passesThroughProc(home)
+    return !PathCanonicalizer.passesThroughProc(home)
         && upwards.stream()
-            .map(RealPath::of)
+            .map(PathCanonicalizer::of)
             .noneMatch(folder -> folder.startsWith(environment.realRoot()))
         && Stream.of("python" + version, "python3", "python", "python.exe")
-            .map(name -> RealPath.of(home.resolve(name)))
-            .anyMatch(RealPath.of(python.binary())::equals)
+            .map(name -> PathCanonicalizer.of(home.resolve(name)))
+            .anyMatch(PathCanonicalizer.of(python.binary())::equals)
         && (home.equals(python.binary().getParent()) || findsOwnLibrary(home, upwards, python));
   }
 
@@ -91,8 +91,8 @@ public final class BasePython {
                         Stream.of("lib", "lib64")
                             .anyMatch(lib -> Files.exists(prefix.resolve(lib, landmark))))
                     .limit(1))
-            .map(RealPath::of)
-            .allMatch(RealPath.of(python.basePrefix())::equals);
+            .map(PathCanonicalizer::of)
+            .allMatch(PathCanonicalizer.of(python.basePrefix())::equals);
   }
 
   /// Whether a path is one of the environment's names for Python, such as `bin/python3`.
@@ -137,7 +137,7 @@ public final class BasePython {
         files.file(path),
         () ->
             files.isLink(path)
-                ? RealPath.of(files.file(path)).equals(RealPath.of(original))
+                ? PathCanonicalizer.of(files.file(path)).equals(PathCanonicalizer.of(original))
                 : files.isRegular(path)
                     && Files.isRegularFile(original)
                     && Files.mismatch(files.file(path), original) < 0);

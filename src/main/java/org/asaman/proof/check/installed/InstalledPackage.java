@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.project.DirectUrlJson;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
@@ -103,7 +103,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
       return FilePaths.join(
           site,
           PortablePath.relativize(
-              folder, file.isAbsolute() ? RealPath.of(file) : folder.resolve(file)));
+              folder, file.isAbsolute() ? PathCanonicalizer.of(file) : folder.resolve(file)));
     } catch (IllegalArgumentException _) {
       return "";
     }

@@ -13,7 +13,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -126,7 +126,7 @@ public record LockedPackages(
                 line.target() instanceof RequirementTarget.WorkspaceProject own
                     && own.name().equals(Optional.of(name))
                     && own.folder()
-                        .filter(one -> RealPath.of(one.path()).equals(folder))
+                        .filter(one -> PathCanonicalizer.of(one.path()).equals(folder))
                         .isPresent());
   }
 

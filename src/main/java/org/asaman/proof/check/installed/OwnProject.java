@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.project.FirstPartyProjectDetector;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.UrlOrPathRequirement;
@@ -43,7 +43,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
     boolean editable = origin.filter(UrlOrPathRequirement::editable).isPresent();
     return origin
         .flatMap(note -> note.resolveFolder(Path.of("")))
-        .map(RealPath::of)
+        .map(PathCanonicalizer::of)
         .filter(folder ->
             local.isInWorkspace(folder)
                 || local.isUvSource(folder)
@@ -92,14 +92,14 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   boolean contains(Path path, Optional<Path> wheels) {
     if (!path.isAbsolute()
         || !path.equals(path.normalize())
-        || RealPath.passesThroughProc(path)
+        || PathCanonicalizer.passesThroughProc(path)
         || Stream.iterate(path, Objects::nonNull, Path::getParent)
-            .map(RealPath::of)
+            .map(PathCanonicalizer::of)
             .anyMatch(each -> !folder.startsWith(each) && VirtualEnvironment.isEnvironment(each))) {
       return false;
     }
     Path real =
-        RealPath.of(
+        PathCanonicalizer.of(
             Stream.iterate(path, Objects::nonNull, Path::getParent)
                 .filter(Files::exists)
                 .findFirst()
@@ -109,7 +109,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
             || FilePaths.module(String.valueOf(real.getFileName())).isPresent())
         && Stream.iterate(real, each -> !each.equals(folder), Path::getParent)
             .noneMatch(
-                each -> isMadeByTools(each) || wheels.map(RealPath::of).equals(Optional.of(each)));
+                each -> isMadeByTools(each) || wheels.map(PathCanonicalizer::of).equals(Optional.of(each)));
   }
 
   /// Whether its settings declare an entry point. One that code computes must name a module of the

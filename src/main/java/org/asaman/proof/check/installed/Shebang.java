@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.tree.Content;
 
 /// The start of an installed script, where installers name the environment's own Python.
@@ -99,7 +99,7 @@ record Shebang(VirtualEnvironment environment) {
                   && root.isAbsolute()
                   && folder.length() < MOST_PATH
                   && Stream.of(root, root.normalize())
-                      .map(RealPath::of)
+                      .map(PathCanonicalizer::of)
                       .allMatch(environment.realRoot()::equals)));
     } catch (InvalidPathException _) {
       return false;

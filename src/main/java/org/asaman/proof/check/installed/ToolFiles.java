@@ -2,7 +2,7 @@ package org.asaman.proof.check.installed;
 
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.proof.rules.InertFile;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FolderTree;
@@ -42,7 +42,7 @@ record ToolFiles(VirtualEnvironment environment) {
     FolderTree files = environment.files();
     if (!files.isRegular(path)) {
       return path.equals("lib64")
-          && RealPath.of(files.file(path)).equals(environment.realRoot().resolve("lib"));
+          && PathCanonicalizer.of(files.file(path)).equals(environment.realRoot().resolve("lib"));
     }
     String name = environment.siteOf(path).map(site -> path.substring(site.length())).orElse("");
     // virtualenv also leaves an empty file for each package that it installs itself.

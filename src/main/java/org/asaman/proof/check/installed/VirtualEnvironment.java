@@ -17,9 +17,9 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PrintableText;
-import org.asaman.formats.project.FolderListing;
-import org.asaman.formats.project.RealPath;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.project.DirectoryLister;
+import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Fact;
@@ -45,7 +45,7 @@ public final class VirtualEnvironment {
 
   private VirtualEnvironment(Path root, String python, List<String> sites) {
     this.root = root;
-    this.realRoot = RealPath.of(root);
+    this.realRoot = PathCanonicalizer.of(root);
     this.python = python;
     this.sites = sites;
     this.files = FolderTree.untrusted(realRoot);
@@ -75,7 +75,7 @@ public final class VirtualEnvironment {
           root, python.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
     }
     List<String> versions = new ArrayList<>();
-    ExceptionTranslator.read(root, () -> FolderListing.glob(root.resolve("lib"), "python*"))
+    ExceptionTranslator.read(root, () -> DirectoryLister.glob(root.resolve("lib"), "python*"))
         .forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
     if (versions.size() > 1) {
       throw AsamanException.badFile(
@@ -166,7 +166,7 @@ public final class VirtualEnvironment {
         .origin()
         .flatMap(note ->
             note.resolveFolder(Path.of(""))
-                .map(folder -> new LocalProjectFolder(RealPath.of(folder), note.editable())));
+                .map(folder -> new LocalProjectFolder(PathCanonicalizer.of(folder), note.editable())));
   }
 
   List<OwnProject> ownProjects() {
@@ -201,6 +201,6 @@ public final class VirtualEnvironment {
   /// A finding that shows the line at fault.
   Finding finding(Rule rule, String path, Optional<String> line) {
     return finding(rule, path)
-        .naming(line.map(text -> new Fact.AddedLine(PrintableText.truncate(text.strip(), 1000))));
+        .naming(line.map(text -> new Fact.AddedLine(DisplayTextSanitizer.truncate(text.strip(), 1000))));
   }
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Fact;
@@ -39,7 +39,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
     Set<String> all = new TreeSet<>(hosted.files().keySet());
     all.addAll(made.files().keySet());
     for (String path : all) {
-      paths.put(PrintableText.escape(path), path);
+      paths.put(DisplayTextSanitizer.escape(path), path);
       if (!hosted.sha256(path).equals(made.sha256(path))) {
         byMember.put(path, new ArrayList<>());
       }

@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockHeader;
+import org.asaman.engine.lock.file.BuildLockHeader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.toml.TomlTableReader;
@@ -189,7 +189,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
         && commit
             .content(path)
             .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1))
-            .map(LockHeader::isHermetic)
+            .map(BuildLockHeader::isHermetic)
             .orElse(true)) {
       left.ledger.missing(Rule.ONLY_IN_COMMIT, path);
     }

@@ -13,7 +13,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions.Server;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
@@ -191,7 +191,7 @@ final class RemoteOptionsTest {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       return TargetSystem.of(
           PythonInterpreter.probe("python3", System.getenv()),
-          new ProcessWideBuildContext("asaman", Path.of("uv"), store, Map.of()),
+          new SharedBuildResources("asaman", Path.of("uv"), store, Map.of()),
           SandboxKind.AUTO);
     }
   }

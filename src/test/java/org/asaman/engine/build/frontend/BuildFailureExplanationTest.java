@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
@@ -15,15 +15,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class BuildFailureExplanationTest {
 
-  private static final DistroPackageNames DEBIAN =
-      DistroPackageNames.fromOsRelease("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
+  private static final DistroPackageLookup DEBIAN =
+      DistroPackageLookup.fromOsRelease("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
 
   private static String hintFor(String log) {
     return explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().text();
   }
 
   private static BuildFailureExplanation explain(
-      String log, DistroPackageNames distro, BuildToolSource toolSource) {
+      String log, DistroPackageLookup distro, BuildToolSource toolSource) {
     return BuildFailureExplanation.fromLog(
         log,
         new BuildFixAdvisor(
@@ -62,7 +62,7 @@ final class BuildFailureExplanationTest {
           ID=alpine | apk add libffi-dev
           """)
   void suggestsInstallCommandForEachDistro(String osRelease, String installCommand) {
-    DistroPackageNames distro = DistroPackageNames.fromOsRelease(osRelease.replace("\\n", "\n"));
+    DistroPackageLookup distro = DistroPackageLookup.fromOsRelease(osRelease.replace("\\n", "\n"));
     assertThat(
             explain(
                     "fatal error: ffi.h: No such file or directory",
@@ -80,7 +80,7 @@ final class BuildFailureExplanationTest {
     assertThat(
             explain(
                     "fatal error: ffi.h: No such file or directory",
-                    DistroPackageNames.fromOsRelease("ID=nixos"),
+                    DistroPackageLookup.fromOsRelease("ID=nixos"),
                     BuildToolSource.PACKAGE)
                 .hint()
                 .text())
@@ -152,7 +152,7 @@ final class BuildFailureExplanationTest {
     assertThat(
             explain(
                     "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
-                    DistroPackageNames.fromOsRelease("ID=debian"),
+                    DistroPackageLookup.fromOsRelease("ID=debian"),
                     BuildFixAdvisor.BuildToolSource.PACKAGE)
                 .hint()
                 .text())
@@ -171,7 +171,7 @@ final class BuildFailureExplanationTest {
         .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
         .contains("apt install rustc-web cargo-web");
     assertThat(
-            explain(log, DistroPackageNames.fromOsRelease("ID=fedora"), BuildToolSource.PACKAGE)
+            explain(log, DistroPackageLookup.fromOsRelease("ID=fedora"), BuildToolSource.PACKAGE)
                 .hint()
                 .text())
         .doesNotContain("apt");
@@ -218,7 +218,7 @@ final class BuildFailureExplanationTest {
   }
 
   @Test
-  void truncatesVeryLongLinesBeforeMatching() {
+  void truncatesVeryLongBuildLogLines() {
     BuildFailureExplanation explanation =
         explain("cargo".repeat(10_000_000), DEBIAN, BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
@@ -287,7 +287,7 @@ final class BuildFailureExplanationTest {
         "KeyError: 'NAME'",
         "FileNotFoundError: [Errno 2] No such file or directory: '/etc/hosts.conf'"
       })
-  void givesNoHintForUnrelatedPythonExceptions(String log) {
+  void givesNoHintForGenericKeyErrorOrFileNotFoundError(String log) {
     assertThat(hintFor(log)).isEmpty();
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -47,7 +47,7 @@ final class BuildFixAdvisorTest {
                     config.environment(),
                     List.of(declaredRequirements),
                     BuildFixAdvisor.BuildToolSource.PACKAGE,
-                    DistroPackageNames.CONDA_FORGE,
+                    DistroPackageLookup.CONDA_FORGE,
                     applicationPackages))
             .hint();
     assertThat(hint.text()).doesNotContain("...");
@@ -113,7 +113,7 @@ final class BuildFixAdvisorTest {
   }
 
   @Test
-  void neverCopiesLogTextIntoSettings() {
+  void suggestedSettingsNeverContainUntrustedBuildLogText() {
     assertThat(applyFix("fatal error: openssl/marker.h: No such file or directory", ""))
         .contains("openssl")
         .doesNotContain("marker");
@@ -124,7 +124,7 @@ final class BuildFixAdvisorTest {
   }
 
   @Test
-  void preservesExistingSettingsAndComments() {
+  void applyingFixKeepsExistingTomlSettingsAndComments() {
     String settings =
         """
         [packages.demo]
@@ -154,7 +154,7 @@ final class BuildFixAdvisorTest {
   }
 
   @Test
-  void replacesBuildRequirementsOnlyOnVersionConflict() {
+  void overridesDeclaredBuildRequirementsOnlyIfTheyConflictWithSuggestedVersion() {
     String log = "AttributeError: module 'pkgutil' has no attribute 'ImpImporter'.";
 
     assertThat(applyFix(log, "", "setuptools>60")).contains("extra-build-requires");

@@ -35,13 +35,13 @@ final class MarchNativeDetectorTest {
   }
 
   @Test
-  void detectsNativeFlagInEnvironmentVariable() {
+  void warnsIfCflagsContainsMarchNative() {
     assertThat(MarchNativeDetector.findWarning("", Map.of("CFLAGS", "-O3 -march=native")))
         .hasValueSatisfying(warning -> assertThat(warning).contains("-march=native in CFLAGS"));
   }
 
   @Test
-  void handlesVeryLongLines() {
+  void scansVeryLongLogLineWithoutCrashing() {
     assertThat(MarchNativeDetector.findWarning("gcc -".repeat(4_000_000), Map.of())).isEmpty();
   }
 }

@@ -16,7 +16,7 @@ class RunnerScriptStabilityTest {
           + " some builds need into variant.py.";
 
   @Test
-  void runnerScriptHashIsUnchanged() {
+  void buildRunnerScriptMatchesHardCodedHash() {
     assertThat(Digest.ofUtf8(ClasspathResources.text("engine/frontend/runner.py")).hash())
         .as(FAILURE_MESSAGE)
         .isEqualTo("9445ec903d66211c846f611caeb081af2f6c1cf7252f5c31e0b8c773a325ca6b");

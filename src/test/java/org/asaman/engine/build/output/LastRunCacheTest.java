@@ -14,8 +14,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.PipConfigReader;
-import org.asaman.engine.toolchain.ProcessWideBuildContext;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -39,7 +39,7 @@ final class LastRunCacheTest {
   void cacheRun() throws Exception {
     store = CacheStore.open(cache);
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
-    ProcessWideBuildContext context = newContext();
+    SharedBuildResources context = newContext();
     LastRunCache runCache = new LastRunCache(context, List.of(), _ -> {});
     FileAccessTracker.runWithChildThreads(() -> {
       ParallelTasks.runAll(() -> {
@@ -63,8 +63,8 @@ final class LastRunCacheTest {
     store.close();
   }
 
-  private ProcessWideBuildContext newContext() {
-    return new ProcessWideBuildContext("asaman", Path.of("uv"), store, variables);
+  private SharedBuildResources newContext() {
+    return new SharedBuildResources("asaman", Path.of("uv"), store, variables);
   }
 
   private Optional<String> cachedResult() {
@@ -80,14 +80,14 @@ final class LastRunCacheTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"bin/python3", "uv.lock", "settings", ".git", ".config/pip/pip.conf"})
-  void invalidatesWhenMissingFileAppears(String name) throws IOException {
+  void invalidatesCacheWhenPreviouslyMissingFileIsCreated(String name) throws IOException {
     Files.createDirectories(project.resolve(name).getParent());
     Files.createFile(project.resolve(name));
     assertThat(cachedResult()).isEmpty();
   }
 
   @Test
-  void ignoresUnrelatedVariablesAndFiles() throws IOException {
+  void reusesResultIfOnlyUnrelatedVariablesAndFilesChange() throws IOException {
     variables.put("GITHUB_RUN_ID", "2");
     Files.createFile(project.resolve("main.py"));
     assertThat(cachedResult()).contains("answer");
@@ -95,7 +95,7 @@ final class LastRunCacheTest {
 
   @Test
   void doesNotStoreEnvVariableValues() throws IOException {
-    assertThat(FolderListing.walk(cache.resolve("ac")))
+    assertThat(DirectoryLister.walk(cache.resolve("ac")))
         .filteredOn(Files::isRegularFile)
         .isNotEmpty()
         .allSatisfy(

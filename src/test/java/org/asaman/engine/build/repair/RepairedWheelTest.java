@@ -19,7 +19,7 @@ final class RepairedWheelTest {
     "(GPL-2.0-only OR MIT) AND Zlib, false",
     "GPL-3.0-only WITH GCC-exception-3.1, false"
   })
-  void detectsGplLicenseUnlessItHasAlternativeOrException(String license, boolean expectedGpl) {
+  void detectsBundledPackageUsableOnlyUnderGpl(String license, boolean expectedGpl) {
     assertThat(
             new RepairedWheel.BundledPackage(
                     new BuildRecord.Owner("conda", "", "a", "1", Optional.of(license)),

@@ -120,7 +120,7 @@ final class TaskSchedulerTest {
   }
 
   @Test
-  void unreadyTaskDoesNotBlockOthers() throws InterruptedException {
+  void runsLaterTaskWhileEarlierTaskIsNotReady() throws InterruptedException {
     List<Integer> order = new CopyOnWriteArrayList<>();
     TaskScheduler scheduler = new TaskScheduler(List.of(Set.of(), Set.of(2), Set.of()), 1);
     scheduler.markReady(1, 0, /* isMultiCore= */ false);

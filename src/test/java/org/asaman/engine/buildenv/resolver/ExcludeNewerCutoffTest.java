@@ -53,7 +53,7 @@ class ExcludeNewerCutoffTest {
   }
 
   @Test
-  void triesOwnUploadTimeThenUploadTimeOfNewestSdist() {
+  void triesSdistUploadTimeThenLatestUploadAmongAllRequirements() {
     assertThat(candidates(RECENT, NEWEST, "3.11"))
         .containsExactly(
             new ExcludeNewerCutoff(RECENT, Reason.UPLOAD_TIME),
@@ -61,7 +61,7 @@ class ExcludeNewerCutoffTest {
   }
 
   @Test
-  void usesPythonReleaseDateWhenSdistIsOlder() {
+  void usesPythonReleaseDateAsCutoffIfSdistPredatesThatPython() {
     assertThat(candidates(OLD, RECENT, "3.11"))
         .containsExactly(
             new ExcludeNewerCutoff(
@@ -71,7 +71,7 @@ class ExcludeNewerCutoffTest {
   }
 
   @Test
-  void usesSdistUploadTimeIfPythonReleaseDateIsUnknown() {
+  void cutoffIsSdistUploadTimeForUnknownPythonVersion() {
     assertThat(candidates(OLD, null, "3.99"))
         .containsExactly(new ExcludeNewerCutoff(OLD, Reason.UPLOAD_TIME));
   }

@@ -40,7 +40,8 @@ final class FakeWheelIndex implements AutoCloseable {
   /// Returns the URL of one of this server's indexes.
   ///
   /// @param credentials `user:password@`, or an empty string
-  /// @param index the first path segment: `dated`, `undated` or `forbidden`
+  /// @param index the index's name: `dated` lists upload times, `undated` omits them, and
+  ///   `forbidden` always answers HTTP 403
   String url(String credentials, String index) {
     return "http://"
         + credentials

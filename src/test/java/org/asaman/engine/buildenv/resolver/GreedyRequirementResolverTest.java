@@ -20,7 +20,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -155,7 +155,7 @@ class GreedyRequirementResolverTest {
           FIRST_UPLOAD_TIME.toString());
       Path findLinks =
           RequirementResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
-      IndexOptions options = IndexOptionsFixture.withFindLinks(findLinks.toUri());
+      PackageIndexOptions options = IndexOptionsFixture.withFindLinks(findLinks.toUri());
       PackageIndexClient index =
           new PackageIndexClient(
               options,

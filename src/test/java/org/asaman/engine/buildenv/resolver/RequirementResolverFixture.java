@@ -24,7 +24,7 @@ import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -87,8 +87,8 @@ public final class RequirementResolverFixture {
   /// Downloads the wheel of each pinned requirement into the cache.
   public static List<BuildToolWheel> downloadWheels(
       CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
-    IndexOptions options =
-        new IndexOptions(
+    PackageIndexOptions options =
+        new PackageIndexOptions(
             Optional.empty(),
             List.of(),
             List.of(),

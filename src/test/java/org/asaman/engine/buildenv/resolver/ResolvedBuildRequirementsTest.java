@@ -27,13 +27,13 @@ class ResolvedBuildRequirementsTest {
   }
 
   @Test
-  void satisfiesRequirementThatAllowsResolvedVersion() {
+  void requirementIsSatisfiedIfResolvedVersionIsInRange() {
     assertThat(satisfies()).isTrue();
     assertThat(satisfies("wheel", "SETUP_tools>=60", "wheel==0.42.0")).isTrue();
   }
 
   @Test
-  void doesNotSatisfyRequirementWithoutMatchingPackage() {
+  void requirementIsUnsatisfiedIfNoResolvedPackageMatches() {
     assertThat(satisfies("wheel", "numpy")).isFalse();
     assertThat(satisfies("wheel>=0.43")).isFalse();
     assertThat(satisfies("wheel @ https://example.invalid/wheel.whl")).isFalse();
@@ -53,7 +53,7 @@ class ResolvedBuildRequirementsTest {
   }
 
   @Test
-  void holdsExactVersionsWithHashesSortedByName() {
+  void sortsPinsByNameAndRequiresExactVersionAndHash() {
     assertThat(resolved.pins())
         .extracting(pin -> pin.name().value())
         .containsExactly("setup-tools", "wheel");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class UvErrorTest {
   @Test
-  void findsProjectsWithoutUploadTime() {
+  void findsWhichPackagesInErrorMessageLackUploadTime() {
     try (FakeIndex server = new FakeIndex()) {
       server.add("a", "a-1-py3-none-any.whl", new byte[1]);
       server.add(

@@ -86,7 +86,7 @@ class UvRunnerTest {
   }
 
   @Test
-  void omitsIndexVariablesWhenNoIndexIsConfigured() {
+  void doesNotSetUvIndexEnvVariablesIfNoIndexIsConfigured() {
     assertThat(variables(configuration(), Map.of()))
         .doesNotContainKeys("UV_INDEX", "UV_DEFAULT_INDEX", "NETRC");
     assertThat(UvRunner.hasNoIndex(configuration())).isTrue();

@@ -168,7 +168,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void writesNoBytecodeOutsideVenvIfPathContainsNewline() throws Exception {
+  void newlineInFileNameCannotCreatePycFileOutsideVenv() throws Exception {
     Path outsideModule = Files.writeString(folder.resolve("other.py"), "answer = 42\n");
     Path venv = Files.createDirectory(folder.resolve("tree"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
@@ -219,7 +219,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void reusesCachedEnvironmentWithoutUvOrIndex() throws IOException {
+  void reusesCachedVenvWithoutRunningUv() throws IOException {
     BuildEnvironment first;
     List<BuildToolWheel> wheels;
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
@@ -336,7 +336,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void createsSameEnvironmentConcurrently() throws Exception {
+  void twoThreadsCanCreateSameVenvAtOnce() throws Exception {
     try (CacheStore firstStore = CacheStore.open(folder.resolve("store"));
         CacheStore secondStore = CacheStore.open(folder.resolve("store"));
         var executor = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -350,7 +350,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void omitsPycacheSymlinkFromVenvFileList() throws IOException {
+  void venvSnapshotSkipsPycacheEvenIfItIsSymlink() throws IOException {
     Path venv = Files.createDirectory(folder.resolve("tree"));
     Files.writeString(venv.resolve("module.py"), "");
     Files.createSymbolicLink(venv.resolve("__pycache__"), folder);

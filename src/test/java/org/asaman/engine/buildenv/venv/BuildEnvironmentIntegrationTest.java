@@ -17,7 +17,7 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexConfiguration;
@@ -141,7 +141,7 @@ class BuildEnvironmentIntegrationTest {
                 .resolve("dist.py"))
         .isNotEmptyFile();
 
-    LazyInputDirectory input =
+    LazilyCachedInputDirectory input =
         nextRunFactory.asActionInput("b", nextRunFactory.prepare("b", wheels));
     input.storeFiles();
     assertThat(MerkleTreeBuilder.isFullyCached(input.directory(), store))

@@ -81,7 +81,7 @@ final class VenvWriterTest {
   }
 
   @Test
-  void restoresTruncatedHardLinkedFileInEveryVenv() throws IOException {
+  void repairsCorruptFileSharedBySeveralVenvs() throws IOException {
     VenvWriter venvWriter = newVenvWriter();
     Path firstFolder = materialize(venvWriter, 1);
     Files.writeString(materialize(venvWriter, 2).resolve(SHARED_MODULE), "");
@@ -107,7 +107,7 @@ final class VenvWriterTest {
   }
 
   @Test
-  void rewritesFilesWhenHardLinkSourceWasDeleted() {
+  void createsCompleteVenvAfterEarlierVenvWasDeleted() {
     VenvWriter venvWriter = newVenvWriter();
     store.removeFolder(materialize(venvWriter, 1));
 

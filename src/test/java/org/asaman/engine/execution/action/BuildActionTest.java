@@ -17,7 +17,7 @@ final class BuildActionTest {
   private static final Digest EMPTY_DIGEST = Digest.ofUtf8("");
 
   @Test
-  void directoryDigestIsStable() {
+  void digestOfDirectoryMatchesGoldenValue() {
     MerkleTreeDirectory folder =
         new MerkleTreeDirectory(
             new TreeMap<>(
@@ -33,7 +33,7 @@ final class BuildActionTest {
   }
 
   @Test
-  void commandDigestIsStable() {
+  void digestOfCommandMatchesGoldenValue() {
     BuildActionCommand command =
         new BuildActionCommand(
             List.of("a", "", "c\n"),
@@ -45,18 +45,18 @@ final class BuildActionTest {
   }
 
   @Test
-  void actionDigestIsStable() {
+  void digestOfBuildActionMatchesGoldenValue() {
     BuildAction action =
         new BuildAction(
             SAMPLE_DIGEST,
             EMPTY_DIGEST,
             "salt\nü",
-            ExecutionProperties.DEFAULT,
+            SandboxExecutionSettings.DEFAULT,
             Duration.ofSeconds(4));
     assertThat(action.digest())
         .hasToString("d7168c09585fe52a14802578f1841751358aa8e256d93a1172b057944fcb2f6f/147");
-    ExecutionProperties properties =
-        ExecutionProperties.DEFAULT.with("network", "").with("x", "true");
+    SandboxExecutionSettings properties =
+        SandboxExecutionSettings.DEFAULT.with("network", "").with("x", "true");
     BuildAction actionWithProperties =
         new BuildAction(SAMPLE_DIGEST, SAMPLE_DIGEST, "", properties, Duration.ofSeconds(4));
     assertThat(actionWithProperties.digest())

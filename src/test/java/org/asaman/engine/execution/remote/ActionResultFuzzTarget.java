@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeCas;
 
-/// Feeds arbitrary server responses to [ActionResultDownloader] for fuzzing.
+/// Feeds arbitrary server responses to [RemoteBuildResultDownloader] for fuzzing.
 public final class ActionResultFuzzTarget {
   private final RemoteServerFixture fixture;
   private final RemoteServerSession server;
@@ -16,8 +16,8 @@ public final class ActionResultFuzzTarget {
     this.server = fixture.server();
   }
 
-  /// Passes the fuzzer's bytes to the downloader twice: as the listing of an output folder (a
-  /// `Tree` message), and as a whole `ActionResult` message.
+  /// Feeds fuzzed bytes to the code that downloads remote build results. The bytes are parsed first
+  /// as a protobuf `Tree` (a folder listing), and then as an `ActionResult`.
   public void read(byte[] data) throws IOException, InterruptedException {
     Digest tree = fixture.fakeServer.cas.put(data);
     download(

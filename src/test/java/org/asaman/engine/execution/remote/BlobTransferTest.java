@@ -208,8 +208,8 @@ final class BlobTransferTest {
         .startsWith("building without shared results: ");
   }
 
-  /// The client resumes a timed-out download if the last attempt received at least 1 MB. This
-  /// server times out after every 2.2 MB, which leaves a margin for data lost in transit.
+  /// After a timeout, the client keeps resuming as long as each attempt receives at least 1 MB. The
+  /// fake server sends 2.2 MB per attempt, safely above that minimum.
   @Test
   void continuesSlowDownloadWhileItMakesProgress() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);

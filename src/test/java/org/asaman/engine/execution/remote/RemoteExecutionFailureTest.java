@@ -80,7 +80,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void concurrentActionsGetTheirOwnInputsAndResults() throws Exception {
+  void concurrentBuildsDoNotMixUpInputsOrResults() throws Exception {
     Map<Digest, BuildAction> actions = new HashMap<>();
     for (int i = 0; i < 200; i++) {
       BuildAction action = fixture.action(Duration.ofMinutes(5), ("input " + i).getBytes(UTF_8));
@@ -152,7 +152,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reportsTimeoutAfterTwoAttempts() {
+  void givesUpAfterRequestTimesOutTwice() {
     fakeServer.fail("GetCapabilities", Status.DEADLINE_EXCEEDED);
     assertThat(fixture.expectServerError(() -> fixture.executor()))
         .contains("gave no answer in time");
@@ -180,7 +180,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reexecutesAfterServerRestart() throws Exception {
+  void rerunsBuildAfterServerRestart() throws Exception {
     AtomicInteger executions = new AtomicInteger();
     fakeServer.execute =
         (request, responses) -> {
@@ -207,7 +207,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reconnectsToRunningActionAfterStreamError() throws Exception {
+  void reconnectsToRunningBuildAfterConnectionError() throws Exception {
     fakeServer.execute =
         (_, responses) -> {
           String name = fakeServer.newName();
@@ -264,7 +264,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reconnectsWhenStreamEndsWithoutResult() throws Exception {
+  void reconnectsIfServerClosesStreamBeforeSendingResult() throws Exception {
     fakeServer.execute =
         (_, responses) -> {
           String name = fakeServer.newName();
@@ -353,7 +353,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void givesUpWhenInputsAreAlwaysEvicted() throws Exception {
+  void givesUpWhenServerKeepsLosingUploadedFiles() throws Exception {
     BuildActionExecutor executor = fixture.executor();
     fakeServer.execute =
         (_, responses) ->
@@ -365,7 +365,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void doesNotRetryWhenServerRefusesAction() throws Exception {
+  void doesNotRetryWhenServerRefusesBuild() throws Exception {
     BuildActionExecutor executor = fixture.executor();
     fakeServer.fail("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
@@ -374,7 +374,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reexecutesWhenOutputWasEvicted() throws Exception {
+  void rebuildsIfOutputIsMissingFromServerCache() throws Exception {
     fakeServer.results.put(
         fixture.action().digest(),
         RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
@@ -384,7 +384,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void givesUpWhenOutputsAreAlwaysEvicted() throws Exception {
+  void givesUpIfServerKeepsLosingBuildOutputs() throws Exception {
     BuildActionExecutor executor = fixture.executor();
     fakeServer.work = _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
@@ -393,7 +393,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void rerunsActionIfServerReturnsCachedFailure() throws Exception {
+  void rerunsBuildIfServerReturnsCachedFailure() throws Exception {
     fakeServer.results.put(
         fixture.action().digest(), Reapi.ActionResult.newBuilder().setExitCode(1).build());
     fixture.assertHasWheel(fixture.execute());
@@ -416,7 +416,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void cancelsOperationOnTimeout() throws Exception {
+  void cancelsRemoteBuildOnTimeout() throws Exception {
     fakeServer.execute =
         (_, responses) ->
             responses.onNext(FakeServer.running("slow", ExecutionStage.Value.EXECUTING));
@@ -447,7 +447,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void resetsTimeoutWhenActionRestarts() throws Exception {
+  void resetsTimeoutWhenRemoteBuildRestarts() throws Exception {
     AtomicInteger executions = new AtomicInteger();
     fakeServer.execute =
         (request, responses) -> {
@@ -465,7 +465,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void cancelsOperationOnInterrupt() throws Exception {
+  void cancelsRemoteBuildWhenThreadIsInterrupted() throws Exception {
     CountDownLatch executionStarted = new CountDownLatch(1);
     fakeServer.execute =
         (_, responses) ->
@@ -517,7 +517,7 @@ final class RemoteExecutionFailureTest {
     assertThat(fakeServer.count("Execute")).isEqualTo(5);
   }
 
-  /// Ways in which a finished operation can lack a valid result.
+  /// The kinds of invalid response that the fake server can send for a finished build.
   enum InvalidResponse {
     NOTHING,
     NO_RESULT,

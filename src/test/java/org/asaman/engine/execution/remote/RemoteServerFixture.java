@@ -22,7 +22,7 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -65,14 +65,13 @@ final class RemoteServerFixture implements AutoCloseable {
     fakeServer.work = _ -> wheelResult();
   }
 
-  /// Returns a successful action result whose output folder contains the sample wheel. This mimics
-  /// BuildBox, a remote execution server.
+  /// Returns the server's response for a successful build, with the sample wheel in its output
+  /// folder.
   Reapi.ActionResult wheelResult() {
     return resultWithWheel(WHEEL_BYTES).build();
   }
 
-  /// Stores a wheel on the fake server, and returns an action result that lists the wheel as
-  /// output.
+  /// Stores a wheel on the fake server, and returns a build result with that wheel as its output.
   Reapi.ActionResult.Builder resultWithWheel(byte[] wheel) {
     Digest digest = fakeServer.cas.put(wheel);
     MerkleTreeDirectory folder =
@@ -86,8 +85,9 @@ final class RemoteServerFixture implements AutoCloseable {
                 .setTreeDigest(FakeCas.message(fakeServer.cas.put(encodeTree(folder.toBytes())))));
   }
 
-  /// Encodes a protobuf `Tree` message whose root directory may be invalid bytes. `Tree.Builder`
-  /// cannot do that, so this uses `BytesValue`, which has the same wire format.
+  /// Wraps raw bytes as the root directory of a protobuf `Tree`, so that tests can send malformed
+  /// directories. `Tree.Builder` accepts only valid ones, so this method uses `BytesValue`, which
+  /// has the same wire format.
   static byte[] encodeTree(byte[] root) {
     return BytesValue.of(ByteString.copyFrom(root)).toByteArray();
   }
@@ -117,7 +117,7 @@ final class RemoteServerFixture implements AutoCloseable {
         store.put(command.toBytes()),
         tree.store(store),
         "salt",
-        ExecutionProperties.DEFAULT,
+        SandboxExecutionSettings.DEFAULT,
         timeout);
   }
 
@@ -155,7 +155,8 @@ final class RemoteServerFixture implements AutoCloseable {
         connection, RemoteServerCapabilities.query(connection, executesActions), store);
   }
 
-  /// Returns an executor that runs actions on the fake server, without first checking its workers.
+  /// Returns an executor that runs builds on the fake server. Skips the usual check that the
+  /// server's workers have the right Python.
   BuildActionExecutor executor() throws InterruptedException {
     return executor(FAST_RETRIES);
   }
@@ -169,11 +170,11 @@ final class RemoteServerFixture implements AutoCloseable {
   }
 
   RemoteActionCache requiredCache(RemoteServerSession server) {
-    return new RemoteActionCache(server, /* required= */ true, warnings::add);
+    return new RemoteActionCache(server, /* failOnError= */ true, warnings::add);
   }
 
   RemoteActionCache optionalCache(RemoteServerSession server) {
-    return new RemoteActionCache(server, /* required= */ false, warnings::add);
+    return new RemoteActionCache(server, /* failOnError= */ false, warnings::add);
   }
 
   RemoteBuildClient connectForExecution(RemoteConnectionOptions options)
@@ -197,7 +198,8 @@ final class RemoteServerFixture implements AutoCloseable {
     return executor().execute(action(), _ -> {});
   }
 
-  /// Asserts that the action succeeded and that the sample wheel is intact in the local cache.
+  /// Asserts that the remote build succeeded, and that the expected wheel was downloaded into the
+  /// local cache.
   void assertHasWheel(BuildActionResult result) {
     assertThat(result.exitCode()).isZero();
     Optional<Digest> wheel =

@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
+import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,7 @@ final class RemoteWorkerProbeTest {
     python = Files.writeString(folder.resolve("python"), "the interpreter");
     requirements =
         new WorkerRequirements(
-            "/usr/bin/python3", PythonSharedLibraryPath.NONE, List.of(python), Optional.empty());
+            "/usr/bin/python3", PythonLdLibraryPath.NONE, List.of(python), Optional.empty());
   }
 
   @AfterEach
@@ -161,7 +161,7 @@ final class RemoteWorkerProbeTest {
     RootfsDirectory rootfs = createRootfs(folder);
     requirements =
         new WorkerRequirements(
-            "/usr/bin/p0", PythonSharedLibraryPath.NONE, List.of(), Optional.of(rootfs));
+            "/usr/bin/p0", PythonLdLibraryPath.NONE, List.of(), Optional.of(rootfs));
     stubWorkerReport(
         "/tmp/asaman-workers", rootfsHashesJson("program 2"), /* network= */ false, "[]");
     assertThat(client.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
@@ -174,15 +174,15 @@ final class RemoteWorkerProbeTest {
             DigestProtobufConverter.fromProto(
                 fixture.fakeServer.executed.getFirst().getActionDigest()));
     assertThat(new String(actionBytes, UTF_8))
-        .contains(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString());
+        .contains(SandboxExecutionSettings.ROOTFS_DIGEST, rootfs.digest().toString());
   }
 
   @Test
-  void rejectsWorkerThatIgnoresUploadedRootfs(@TempDir Path folder) throws Exception {
+  void rejectsWorkerWhoseFilesDifferFromUploadedRootfs(@TempDir Path folder) throws Exception {
     requirements =
         new WorkerRequirements(
             "/usr/bin/p0",
-            PythonSharedLibraryPath.NONE,
+            PythonLdLibraryPath.NONE,
             List.of(),
             Optional.of(createRootfs(folder)));
     stubWorkerReport(
@@ -201,19 +201,19 @@ final class RemoteWorkerProbeTest {
   }
 
   @Test
-  void rejectsRootfsModifiedInCache(@TempDir Path folder) throws Exception {
+  void failsIfCachedRootfsWasTamperedWith(@TempDir Path folder) throws Exception {
     RootfsDirectory rootfs = createRootfs(folder);
     Path _ = Files.writeString(folder.resolve("usr/bin/p1"), "altered");
     requirements =
         new WorkerRequirements(
-            "/usr/bin/p0", PythonSharedLibraryPath.NONE, List.of(), Optional.of(rootfs));
+            "/usr/bin/p0", PythonLdLibraryPath.NONE, List.of(), Optional.of(rootfs));
     assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> client.toolchain(requirements)))
         .hasMessageContaining("was changed in the cache");
     assertThat(fixture.fakeServer.count("Execute")).isZero();
   }
 
   @Test
-  void uploadsEachDistinctRootfs(@TempDir Path folder) throws Exception {
+  void uploadsNewRootfsWhenRequiredRootfsChanges(@TempDir Path folder) throws Exception {
     for (String name : List.of("one", "other")) {
       Path program = Files.createDirectories(folder.resolve(name)).resolve("program");
       Path _ = Files.writeString(program, name);
@@ -222,7 +222,7 @@ final class RemoteWorkerProbeTest {
       RootfsDirectory rootfs = new RootfsDirectory(folder.resolve(name), tree.digest());
       requirements =
           new WorkerRequirements(
-              "/program", PythonSharedLibraryPath.NONE, List.of(), Optional.of(rootfs));
+              "/program", PythonLdLibraryPath.NONE, List.of(), Optional.of(rootfs));
       stubWorkerReport(
           "/tmp/asaman-workers",
           "{\"/program\": \"%s\"}".formatted(Digest.ofUtf8(name).hash()),

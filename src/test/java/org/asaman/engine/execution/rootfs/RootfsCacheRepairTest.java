@@ -67,7 +67,7 @@ final class RootfsCacheRepairTest {
   }
 
   @Test
-  void reusesRootfsAfterActionCacheIsCleared() throws Exception {
+  void reusesCachedRootfsAfterCacheMetadataIsDeleted() throws Exception {
     shell(openRootfs("root"), "ln bin/gcc ../../../gcc; rm -r ../../ac/*");
     assertThat(Files.isSameFile(openRootfs("root").resolve("bin/gcc"), folder.resolve("gcc")))
         .isTrue();

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +80,7 @@ class RootfsCacheTest {
   }
 
   @Test
-  void folderAndItsTarYieldSameRootfs() throws Exception {
+  void loadsSameRootFileSystemFromFolderAndFromTarArchive() throws Exception {
     RootfsDirectory folderRootfs = open(sourceFolder);
     assertThat(open(createTar())).isEqualTo(folderRootfs);
     assertThat(open(createTar("--format=pax", "--sort=name", "--owner=7", "--mtime=@1")))
@@ -100,7 +100,7 @@ class RootfsCacheTest {
   }
 
   @Test
-  void makesCopyWorldReadableAndDropsSetuid() throws Exception {
+  void cachedFilesAreWorldReadableAndLoseSetuidBit() throws Exception {
     Path copy = open(createTar()).folder();
     assertThat(Files.getAttribute(copy.resolve("usr/bin/tool"), "unix:mode")).isEqualTo(0100755);
     assertThat(mode(copy.resolve("usr/bin/same"))).isEqualTo("rwxr-xr-x");
@@ -145,7 +145,7 @@ class RootfsCacheTest {
   @Test
   void detectsTarChangeDespiteSameSizeAndMtime() throws Exception {
     Path tar = createTar();
-    assertThat(HostFileCache.fingerprint(tar)).as("a file of this very moment").isEmpty();
+    assertThat(FileDependentResultCache.fingerprint(tar)).as("a file of this very moment").isEmpty();
     Optional<Digest> originalFingerprint = awaitFingerprint(tar);
     FileTime modifiedTime = Files.getLastModifiedTime(tar);
     byte[] bytes = Files.readAllBytes(tar);
@@ -160,15 +160,15 @@ class RootfsCacheTest {
   /// because its timestamps cannot be trusted yet.
   private static Optional<Digest> awaitFingerprint(Path tar) throws Exception {
     Instant deadline = Instant.now().plusSeconds(10);
-    while (HostFileCache.fingerprint(tar).isEmpty() && Instant.now().isBefore(deadline)) {
+    while (FileDependentResultCache.fingerprint(tar).isEmpty() && Instant.now().isBefore(deadline)) {
       Thread.sleep(100);
     }
-    assertThat(HostFileCache.fingerprint(tar)).isPresent();
-    return HostFileCache.fingerprint(tar);
+    assertThat(FileDependentResultCache.fingerprint(tar)).isPresent();
+    return FileDependentResultCache.fingerprint(tar);
   }
 
   @Test
-  void rejectsTarWithHardLinkToExcludedFile() throws Exception {
+  void rejectsRootfsTarWithHardLinkIntoHomeDirectory() throws Exception {
     write("home/a", "content", "rw-r--r--");
     Files.createLink(sourceFolder.resolve("usr/z"), sourceFolder.resolve("home/a"));
     assertThat(open(sourceFolder).folder().resolve("usr/z")).hasContent("content");

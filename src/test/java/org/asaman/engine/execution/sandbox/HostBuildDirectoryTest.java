@@ -44,13 +44,14 @@ final class HostBuildDirectoryTest {
 
   @Test
   void rejectsParentDirectoryOwnedByAnotherUser() throws Exception {
-    Needed.require(SandboxLauncher.isRoot(), "root, to give a folder away");
+    Needed.require(SandboxLauncher.canSwitchUser(), "root, to give a folder away");
     Files.setAttribute(Files.createDirectory(buildsDirectory()), "unix:uid", 65534);
     assertThatThrownBy(() -> acquire("demo-1.0")).isInstanceOf(AsamanException.class);
     assertThat(buildsDirectory()).isEmptyDirectory();
   }
 
-  /// Another user could replace the lock file's directory with a world-writable one.
+  /// A world-writable directory is unsafe, because an attacker may have put it in place of asaman's
+  /// private directory.
   @Test
   void rejectsLockFileInWorldWritableDirectory() throws Exception {
     Path lockFile = folder.resolve("lock");

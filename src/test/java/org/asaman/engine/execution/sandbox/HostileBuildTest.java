@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FilePermissions;
@@ -40,14 +40,13 @@ final class HostileBuildTest {
 
   static Stream<LaunchMode> launchModes() {
     return Stream.of(false, true)
-        .filter(asRoot -> !asRoot || SandboxLauncher.isRoot())
+        .filter(asRoot -> !asRoot || SandboxLauncher.canSwitchUser())
         .flatMap(asRoot ->
             EnumSet.complementOf(EnumSet.of(SandboxKind.AUTO, SandboxKind.NONE)).stream()
                 .map(kind -> new LaunchMode(kind, asRoot)));
   }
 
-  /// Returns the launch modes for bubblewrap and `unshare`. Landlock has no mounts, so
-  /// [LandlockSandboxTest] tests its file access separately.
+  /// Returns the launch modes of the sandboxes that use mounts: bubblewrap and `unshare`.
   static Stream<LaunchMode> launchModesWithMounts() {
     return launchModes().filter(mode -> mode.kind != SandboxKind.LANDLOCK);
   }
@@ -130,7 +129,7 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("launchModesWithMounts")
   void cannotWriteToSubmountOfReadOnlyMount(LaunchMode mode) throws Exception {
-    Needed.require(SandboxLauncher.isRoot(), "root, to mount a disk");
+    Needed.require(SandboxLauncher.canSwitchUser(), "root, to mount a disk");
     Path mountSource = FilePermissions.createPublicFolder(folder.resolve("usr local"));
     Path submount = Writable.folder(mountSource.resolve("a disk"));
     runOnHost("mount", "-t", "tmpfs", "-o", "mode=0777,nosuid", "decoy", submount.toString());
@@ -153,9 +152,9 @@ final class HostileBuildTest {
       Digest digest = store.put("content".getBytes(UTF_8));
       store.materialize(digest, inputs.resolve("file"));
       Path file = store.verifiedPath(digest);
-      if (SandboxLauncher.isRoot()) {
-        // Make the unprivileged build user (65534) the owner, so that ownership does not protect
-        // the file.
+      if (SandboxLauncher.canSwitchUser()) {
+        // Give the file to the unprivileged user `nobody` (65534). The test must show that the
+        // sandbox protects the file, even from its owner.
         Files.setAttribute(file, "unix:uid", 65534);
       }
       Object originalAttributes =
@@ -298,7 +297,7 @@ final class HostileBuildTest {
     SeccompFilter.installInCurrentProcess();
     candidates.getFirst().prepare();
     List<String> command = new ArrayList<>();
-    if (SandboxLauncher.isRoot() && !mode.asRoot) {
+    if (SandboxLauncher.canSwitchUser() && !mode.asRoot) {
       // Under Landlock the process limit counts all processes of a user, so use a UID that no other
       // test has.
       int uid = mode.kind == SandboxKind.LANDLOCK ? 54_319 : 65_534;
@@ -315,7 +314,7 @@ final class HostileBuildTest {
             new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
             List.of("sh", "-c", script),
             /* outputDirectory= */ "",
-            ExecutionProperties.DEFAULT);
+            SandboxExecutionSettings.DEFAULT);
     command.addAll(
         new SandboxLauncher(
                 SandboxSystemMounts.forHost(List.of()), candidates.getFirst(), limits, mode.asRoot)

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.resource.ClasspathResources;
@@ -26,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests that Landlock denies access to the user's other files, sockets and processes, which other
-/// sandboxes hide with namespaces.
+/// Tests that a build under Landlock can access only its own files, sockets and processes.
 final class LandlockSandboxTest {
   private static final List<String> ALLOWED_OPERATIONS =
       List.of("own-file", "own-move", "own-child", "own-group", "own-pair", "own-reading");
@@ -47,7 +46,7 @@ final class LandlockSandboxTest {
             Stream.of(
                 new LaunchMode(abiVersion, /* asRoot= */ false),
                 new LaunchMode(abiVersion, /* asRoot= */ true)))
-        .filter(mode -> !mode.asRoot || SandboxLauncher.isRoot());
+        .filter(mode -> !mode.asRoot || SandboxLauncher.canSwitchUser());
   }
 
   @ParameterizedTest
@@ -59,10 +58,11 @@ final class LandlockSandboxTest {
     assertThat(folder.resolve("outside/shown/file")).hasContent("shown");
   }
 
-  /// A control test: the operations that Landlock blocks must succeed without it. The exact count
-  /// varies, because some file systems lack inode flags and extended attributes.
+  /// The forbidden operations must succeed outside the sandbox, or the other tests would prove
+  /// nothing. Only a minimum number must succeed, because some file systems do not support inode
+  /// flags or extended attributes.
   @Test
-  void forbiddenOperationsSucceedWithoutSandbox() throws Exception {
+  void operationsThatSandboxBlocksSucceedOutsideSandbox() throws Exception {
     assertThat(findPermittedOperations(Optional.empty()))
         .containsAll(ALLOWED_OPERATIONS)
         .hasSizeGreaterThanOrEqualTo(ALLOWED_OPERATIONS.size() + 36);
@@ -80,7 +80,7 @@ final class LandlockSandboxTest {
   }
 
   @Test
-  void fallsBackToRandomBuildDirectory() throws Exception {
+  void usesRandomBuildDirectoryIfRequestedOneCannotBeCreated() throws Exception {
     try (HostBuildDirectory first =
             HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0");
         HostBuildDirectory second =
@@ -106,7 +106,7 @@ final class LandlockSandboxTest {
     try (ServerSocket tcpSocket = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
         ServerSocketChannel unixSocket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       unixSocket.bind(UnixDomainSocketAddress.of(outsideDirectory.resolve("socket")));
-      if (SandboxLauncher.isRoot() && !asRoot) {
+      if (SandboxLauncher.canSwitchUser() && !asRoot) {
         try (Stream<Path> files = Files.walk(folder)) {
           for (Path file : files.toList()) {
             Files.setAttribute(file, "unix:uid", UNUSED_UID);
@@ -114,9 +114,9 @@ final class LandlockSandboxTest {
         }
       }
       FilePermissions.makeTraversable(folder);
-      // Make the directory private, like /root. If root starts the build, the build must then
-      // bypass file permissions (CAP_DAC_OVERRIDE) to read its inputs. This tests that Landlock
-      // alone protects the secret file.
+      // Test that Landlock protects the secret file even when file permissions do not. A build
+      // started by root gets CAP_DAC_OVERRIDE if its inputs are in a private directory, so make
+      // this directory private.
       FilePermissions.set(outsideDirectory, "rwx------");
       List<String> command =
           List.of(
@@ -149,7 +149,7 @@ final class LandlockSandboxTest {
                 workingDirectory.toString(),
                 new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
                 command,
-                ExecutionProperties.DEFAULT)
+                SandboxExecutionSettings.DEFAULT)
             .withSystemBinds(
                 readablePaths.stream()
                     .map(path -> new SandboxSpec.BindMount(path, path.toString()))
@@ -172,7 +172,7 @@ final class LandlockSandboxTest {
     List<String> dropPrivileges =
         List.of(
             "setpriv", "--reuid=" + UNUSED_UID, "--regid=" + UNUSED_UID, "--clear-groups", "--");
-    return asRoot || !SandboxLauncher.isRoot()
+    return asRoot || !SandboxLauncher.canSwitchUser()
         ? command
         : Stream.concat(dropPrivileges.stream(), command.stream()).toList();
   }

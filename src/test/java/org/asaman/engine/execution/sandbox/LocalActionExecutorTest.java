@@ -23,7 +23,7 @@ import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.ActionResultCache;
 import org.asaman.engine.host.cache.CacheStore;
@@ -79,7 +79,7 @@ final class LocalActionExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void blocksNetworkAndWritesToHost(SandboxKind kind) throws Exception {
+  void buildCannotUseNetworkOrWriteHostFiles(SandboxKind kind) throws Exception {
     String output =
         run(
             kind,
@@ -99,7 +99,7 @@ final class LocalActionExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void buildCannotShadowSandboxSetupPrograms(SandboxKind kind) throws Exception {
+  void sandboxSetupIgnoresMaliciousProgramsOnBuildPath(SandboxKind kind) throws Exception {
     String output =
         run(
             kind,
@@ -110,10 +110,10 @@ final class LocalActionExecutorTest {
 
   @ParameterizedTest
   @EnumSource
-  void passesStdinWithoutCachingIt(SandboxKind kind) throws Exception {
+  void passesSecretOnStdinWithoutWritingItToCache(SandboxKind kind) throws Exception {
     BuildActionResult result =
         execute(
-            kind, "tr a-z A-Z", Duration.ofSeconds(60), ExecutionProperties.DEFAULT, "password\n");
+            kind, "tr a-z A-Z", Duration.ofSeconds(60), SandboxExecutionSettings.DEFAULT, "password\n");
     assertThat(readText(result.log())).isEqualTo("PASSWORD\n");
     try (Stream<Path> files = Files.walk(store.root())) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -144,7 +144,7 @@ final class LocalActionExecutorTest {
     String script = "for step in $(seq 25); do echo $step; sleep 0.2; done; sleep 200";
 
     BuildActionResult result =
-        execute(SandboxKind.NONE, script, timeout, ExecutionProperties.DEFAULT, "");
+        execute(SandboxKind.NONE, script, timeout, SandboxExecutionSettings.DEFAULT, "");
 
     assertThat(result.exitCode()).isEqualTo(BuildActionExecutor.TIMED_OUT);
     assertThat(readText(result.log())).contains("25\n");
@@ -200,17 +200,17 @@ final class LocalActionExecutorTest {
 
   @Test
   void fakesHostnameCpuCountAndKernelUnderLandlock() throws Exception {
-    ExecutionProperties properties =
-        ExecutionProperties.DEFAULT
-            .with(ExecutionProperties.HOST_NAME, "elsewhere")
-            .with(ExecutionProperties.KERNEL, "2.6")
-            .with(ExecutionProperties.CALLER, "other");
+    SandboxExecutionSettings properties =
+        SandboxExecutionSettings.DEFAULT
+            .with(SandboxExecutionSettings.HOST_NAME, "elsewhere")
+            .with(SandboxExecutionSettings.KERNEL, "2.6")
+            .with(SandboxExecutionSettings.CALLER, "other");
     for (String cpuCount : List.of("1", "7")) {
       assertThat(
               run(
                       SandboxKind.LANDLOCK,
                       "uname -n; nproc; getconf _NPROCESSORS_ONLN; uname -r | cut -c1-4; umask; echo ${CFLAGS-none}",
-                      properties.with(ExecutionProperties.PROCESSORS, cpuCount))
+                      properties.with(SandboxExecutionSettings.PROCESSORS, cpuCount))
                   .lines())
           .containsExactly("elsewhere", cpuCount, cpuCount, "2.6.", "0022", "none");
     }
@@ -304,7 +304,7 @@ final class LocalActionExecutorTest {
   }
 
   @Test
-  void emptyDirectoryHashesLikeEmptyFile() {
+  void hashOfEmptyDirectoryIsSha256OfEmptyString() {
     assertThat(new MerkleTreeBuilder().store(store).hash())
         .isEqualTo("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
   }
@@ -314,7 +314,7 @@ final class LocalActionExecutorTest {
     ActionResultCache cache = new ActionResultCache(store, Optional.empty());
     Digest emptyTree = new MerkleTreeBuilder().store(store);
     BuildAction action =
-        new BuildAction(emptyTree, emptyTree, "", ExecutionProperties.DEFAULT, Duration.ZERO);
+        new BuildAction(emptyTree, emptyTree, "", SandboxExecutionSettings.DEFAULT, Duration.ZERO);
     BuildActionResult result =
         new BuildActionResult(List.of(), 0, store.put("log".getBytes(UTF_8)), "none", 7);
     cache.put(action, result);
@@ -334,14 +334,14 @@ final class LocalActionExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void fakesUserHostnameCpuCountAndKernelWithoutEnvVars(SandboxKind kind) throws Exception {
-    ExecutionProperties properties =
-        ExecutionProperties.DEFAULT
-            .with(ExecutionProperties.HOST_NAME, "elsewhere")
-            .with(ExecutionProperties.USER, "someone:4321")
-            .with(ExecutionProperties.PROCESSORS, "1")
-            .with(ExecutionProperties.KERNEL, "2.6")
-            .with(ExecutionProperties.CALLER, "other");
+  void sandboxCanFakeUserHostnameCpuCountAndKernelVersion(SandboxKind kind) throws Exception {
+    SandboxExecutionSettings properties =
+        SandboxExecutionSettings.DEFAULT
+            .with(SandboxExecutionSettings.HOST_NAME, "elsewhere")
+            .with(SandboxExecutionSettings.USER, "someone:4321")
+            .with(SandboxExecutionSettings.PROCESSORS, "1")
+            .with(SandboxExecutionSettings.KERNEL, "2.6")
+            .with(SandboxExecutionSettings.CALLER, "other");
     String output =
         run(
             kind,
@@ -359,7 +359,7 @@ final class LocalActionExecutorTest {
             run(
                 kind,
                 "getconf _NPROCESSORS_ONLN",
-                ExecutionProperties.DEFAULT.with(ExecutionProperties.PROCESSORS, "7")))
+                SandboxExecutionSettings.DEFAULT.with(SandboxExecutionSettings.PROCESSORS, "7")))
         .isEqualTo("7\n");
   }
 
@@ -375,13 +375,13 @@ final class LocalActionExecutorTest {
             run(
                 kind,
                 "date +%Y; sleep 0.1",
-                ExecutionProperties.DEFAULT.with(ExecutionProperties.CLOCK, "+36500d")))
+                SandboxExecutionSettings.DEFAULT.with(SandboxExecutionSettings.CLOCK, "+36500d")))
         .startsWith("21");
     List<String> frozenTimestamps =
         run(kind, "date +%s; sleep 1; date +%s", withClock("2027-03-01 12:34:56")).lines().toList();
     assertThat(frozenTimestamps).containsExactly("1803904496", "1803904496");
-    // Ignore the variables that libfaketime needs. These include LD_PRELOAD under Landlock, which
-    // cannot mount its own /etc/ld.so.preload.
+    // Faking the clock must not change the environment, except for libfaketime's own variables. The
+    // Landlock sandbox also needs LD_PRELOAD to load libfaketime.
     String addedVariables =
         kind == SandboxKind.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
     assertThat(
@@ -402,11 +402,11 @@ final class LocalActionExecutorTest {
     }
   }
 
-  private static ExecutionProperties withClock(String clock) {
-    return ExecutionProperties.DEFAULT.with(ExecutionProperties.CLOCK, clock);
+  private static SandboxExecutionSettings withClock(String clock) {
+    return SandboxExecutionSettings.DEFAULT.with(SandboxExecutionSettings.CLOCK, clock);
   }
 
-  private String run(SandboxKind kind, String script, ExecutionProperties properties)
+  private String run(SandboxKind kind, String script, SandboxExecutionSettings properties)
       throws Exception {
     BuildActionResult result = execute(kind, script, Duration.ofSeconds(60), properties, "");
     assertThat(result.exitCode()).as(readText(result.log())).isZero();
@@ -421,14 +421,14 @@ final class LocalActionExecutorTest {
 
   private BuildActionResult execute(SandboxKind kind, String script, Duration timeout)
       throws Exception {
-    return execute(kind, script, timeout, ExecutionProperties.DEFAULT, "");
+    return execute(kind, script, timeout, SandboxExecutionSettings.DEFAULT, "");
   }
 
   private BuildActionResult execute(
       SandboxKind kind,
       String script,
       Duration timeout,
-      ExecutionProperties properties,
+      SandboxExecutionSettings properties,
       String stdin)
       throws Exception {
     return execute(kind, script, BuildTimeouts.of(timeout), properties, stdin);
@@ -438,7 +438,7 @@ final class LocalActionExecutorTest {
       SandboxKind kind,
       String script,
       BuildTimeouts timeout,
-      ExecutionProperties properties,
+      SandboxExecutionSettings properties,
       String stdin)
       throws Exception {
     Optional<Path> bwrap =

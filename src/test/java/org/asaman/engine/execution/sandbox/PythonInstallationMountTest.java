@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
@@ -101,7 +101,7 @@ final class PythonInstallationMountTest {
                   commandDigest,
                   tree.store(store),
                   "",
-                  ExecutionProperties.DEFAULT,
+                  SandboxExecutionSettings.DEFAULT,
                   Duration.ofMinutes(1)),
               "");
       return new String(store.read(result.log()), UTF_8);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.sandbox.SystemLibraryInspector.SystemPackage;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,7 @@ final class SystemLibraryInspectorTest {
   }
 
   /// Runs the host's `dpkg-query` against the package database of the fake rootfs.
-  private record FakeRootfsContext(Path rootfs) implements ProcessExecutionContext {
+  private record FakeRootfsContext(Path rootfs) implements ProgramRunner {
     @Override
     public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> sharedPaths)
         throws IOException, TimeoutException {

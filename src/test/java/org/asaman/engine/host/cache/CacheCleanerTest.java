@@ -13,7 +13,7 @@ import java.util.List;
 import org.asaman.engine.host.cache.CacheCleaner.RepairResult;
 import org.asaman.engine.host.cache.CacheCleaner.Size;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,7 +79,7 @@ final class CacheCleanerTest {
     try (CacheStore activeStore = CacheStore.open(folder);
         CacheStore store = CacheStore.open(folder)) {
       Digest usedBlob = put(activeStore, "used");
-      for (Path lockFile : FolderListing.globUntracked(folder.resolve("tmp"), "*.lock")) {
+      for (Path lockFile : DirectoryLister.globUntracked(folder.resolve("tmp"), "*.lock")) {
         Process _ =
             new ProcessBuilder("touch", "-d", "tomorrow", lockFile.toString())
                 .start()

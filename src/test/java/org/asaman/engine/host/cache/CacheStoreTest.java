@@ -56,7 +56,7 @@ final class CacheStoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void persistsBlobsAndValuesOnEveryOs(PathStyle style) throws IOException {
+  void keepsEntriesAfterReopeningOnWindowsAndUnix(PathStyle style) throws IOException {
     Path root = style.newFolder().resolve("store");
     Digest key = Digest.ofUtf8("question");
     try (CacheStore store = CacheStore.open(root)) {
@@ -102,7 +102,8 @@ final class CacheStoreTest {
             Files.createSymbolicLink(tempFile, secret);
           });
     } catch (IOException _) {
-      // Some systems reject chmod on a symlink, and others change the link itself. Both are safe.
+      // The write may fail, because some systems reject chmod on a symlink. All that matters is
+      // that the secret file keeps its permissions.
     }
     assertThat(mode(secret)).isEqualTo("rw-------");
   }
@@ -134,7 +135,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void atomicWriteCleanupNeverDeletesUnrelatedFiles() throws IOException {
+  void atomicWriteDoesNotDeleteFolderThatReplacedItsTempFolder() throws IOException {
     Path sharedFolder = Files.createDirectory(folder.resolve("shared"));
     FilePermissions.set(sharedFolder, "rwxrwxrwx");
     Path victimFolder = Files.createDirectory(sharedFolder.resolve("work"));
@@ -158,10 +159,12 @@ final class CacheStoreTest {
     assertThat(folder.resolve("aside")).isEmptyDirectory();
   }
 
-  /// `chmod` is unsafe in another user's folder, because that user could swap the file for a link.
-  /// On this in-memory file system, every folder belongs to another user.
+  /// `AtomicFile.replace` normally copies the old file's permissions with `chmod`. That is unsafe
+  /// in another user's folder, because that user could swap the file for a symlink.
+  ///
+  /// This test uses an in-memory file system where every folder belongs to another user.
   @Test
-  void doesNotCopyPermissionsIfTempFolderIsUntrusted() throws IOException {
+  void atomicReplaceSkipsChmodInFolderOwnedByAnotherUser() throws IOException {
     Path file = Files.createFile(PathStyle.LINUX.newFolder().resolve("file"));
     Writable.make(file);
     AtomicFile.replace(file, out -> out.write("new".getBytes(UTF_8)));
@@ -201,7 +204,7 @@ final class CacheStoreTest {
 
   /// All blobs have hashes starting with `00`, so the threads race to create the same subfolder.
   @Test
-  void supportsConcurrentPutsIntoNewSubfolder() throws Exception {
+  void storesAllBlobsWhenThreadsRaceToCreateSameFolder() throws Exception {
     List<byte[]> contents =
         IntStream.range(0, 100_000)
             .mapToObj(n -> Integer.toString(n).getBytes(UTF_8))
@@ -282,7 +285,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void deletesDeepTreeLeftByKilledRun() throws IOException {
+  void deletesDeeplyNestedTempFolderLeftByKilledProcess() throws IOException {
     CacheStore.open(folder).close();
     createDeepTree(Files.createDirectories(folder.resolve("tmp/dead")), 50);
     Files.createFile(folder.resolve("tmp/dead.lock"));
@@ -331,9 +334,9 @@ final class CacheStoreTest {
     }
   }
 
-  /// If a project folder were accepted as the cache, cleanup would delete files in the project's
-  /// `tmp` folder. The folder must be rejected even if another program has put a `CACHEDIR.TAG` in
-  /// it.
+  /// A user may pass a project folder as the cache by mistake. Cache cleanup would then delete the
+  /// project's `tmp` files. A `CACHEDIR.TAG` from another program must not make the folder count as
+  /// asaman's cache.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void rejectsNonCacheFolderWithoutModifyingIt(boolean hasForeignTag) throws Exception {
@@ -378,7 +381,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void createsNewCacheInsideEmptyLegacyCacheFolder() throws Exception {
+  void usesSubfolderIfCacheFolderHasOldLayout() throws Exception {
     Path legacyRoot = folder.resolve("unused");
     Files.createDirectories(legacyRoot.resolve("tmp"));
     try (CacheStore upgradedStore = CacheStore.open(legacyRoot)) {
@@ -386,9 +389,10 @@ final class CacheStoreTest {
     }
   }
 
-  /// A new disk contains `lost+found`, and an otherwise empty folder in git contains `.gitkeep`.
+  /// A new cache needs an empty folder. A folder with only `lost+found` or `.gitkeep` must count as
+  /// empty.
   @Test
-  void createsCacheInFolderWithOnlyPlaceholderFiles() throws Exception {
+  void createsCacheInFolderContainingOnlyGitkeepAndLostFound() throws Exception {
     Files.createDirectory(folder.resolve("lost+found"));
     Files.createFile(folder.resolve(".gitkeep"));
     CacheStore.open(folder).close();

@@ -15,12 +15,12 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.FolderListing;
+import org.asaman.formats.project.DirectoryLister;
 
-/// Runs a test helper's `main` method in a separate JVM. The class path holds only [CacheStore]'s
-/// package and its dependencies.
+/// Runs a test helper's `main` method in a separate JVM. The helper can use only asaman's cache
+/// classes and their dependencies.
 ///
-/// @param classesFolder a world-readable copy of the class files, so that the JVM can run as
+/// @param classesFolder holds world-readable copies of the class files, so that the JVM can run as
 ///   another user
 public record ChildJvmLauncher(Path classesFolder) {
   private static final String COMMONS_IO_JAR = "commons-io.jar";
@@ -34,7 +34,7 @@ public record ChildJvmLauncher(Path classesFolder) {
             CacheStore.class,
             AtomicFile.class,
             Backoff.class,
-            FolderListing.class,
+            DirectoryLister.class,
             Digest.class,
             Problem.class,
             OperatingSystem.class,

@@ -13,7 +13,7 @@ final class PerRunTempDirectoryTest {
   @TempDir Path folder;
 
   @Test
-  void staysLockedWhenSameProcessOpensCacheTwice() throws Exception {
+  void tempFolderSurvivesWhenSameProcessOpensCacheTwice() throws Exception {
     Path cacheRoot = folder.resolve("store");
     try (CacheStore store = CacheStore.open(cacheRoot)) {
       Path activeFolder = store.createTempFolder("used");

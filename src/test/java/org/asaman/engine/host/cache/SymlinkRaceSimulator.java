@@ -14,12 +14,14 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.RecursiveDeleter;
 
-/// Simulates a malicious build process that replaces folders with symlinks while asaman deletes
-/// them. The symlinks point to a victim folder, which must stay intact. Like a sandboxed process,
-/// the attacker uses an open directory handle, so renaming the parent folder does not stop it.
+/// Simulates a malicious build that swaps a folder for a symlink while asaman is deleting the
+/// folder. The symlink's target must survive.
 ///
-/// This class runs in a separate JVM, so that tests can run it as another user. It may use only the
-/// packages that [ChildJvmLauncher] puts on the class path.
+/// Like a real build, the attacker keeps the parent folder open, and so still has access after that
+/// folder is renamed.
+///
+/// Tests start this class in a separate JVM to run it as another user. Import only Java packages
+/// that [ChildJvmLauncher] puts on that JVM's class path.
 public final class SymlinkRaceSimulator {
   private static final Path FOLDER_TO_DELETE = Path.of("real");
   private static final Path SYMLINK = Path.of("link");
@@ -65,10 +67,11 @@ public final class SymlinkRaceSimulator {
     requireEmpty(folder.resolve("store/tmp"));
   }
 
-  /// Replaces a folder with a symlink while the folder is being deleted. A naive deleter would
-  /// follow the symlink and delete the files in its target.
+  /// Starts deleting a directory tree, and meanwhile replaces a subfolder with a symlink. Fails if
+  /// the deletion follows the symlink.
   ///
-  /// @param deleteSubfolderOnly true to delete only the replaced folder, false to delete its parent
+  /// @param deleteSubfolderOnly true to start the deletion at that subfolder, false to start at its
+  ///   parent
   static void swapOnceDeletionStarts(Path folder, boolean deleteSubfolderOnly) throws Exception {
     SymlinkRaceSimulator simulator = new SymlinkRaceSimulator(Files.createDirectories(folder));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {

@@ -29,7 +29,7 @@ final class UnixFileOwnershipTest {
   /// (02775), and a checkout handed to a container or CI job (0777).
   @ParameterizedTest
   @ValueSource(ints = {0755, 02775, 0777})
-  void acceptsAnyFileOwnerIfFolderHasNoStickyBit(int mode) throws IOException {
+  void trustsOtherUsersFileOutsideSharedTmpFolder(int mode) throws IOException {
     Files.setAttribute(folder, "unix:mode", mode);
     Files.setAttribute(configFile, "unix:mode", 0666);
     OtherUser.owns(configFile);
@@ -41,7 +41,7 @@ final class UnixFileOwnershipTest {
   }
 
   @Test
-  void rejectsOtherUsersSubfolderInSharedTmpFolder() throws IOException {
+  void rejectsFileInTmpSubfolderOwnedByAnotherUser() throws IOException {
     Path otherUsersFolder = Files.createDirectory(folder.resolve("theirs"));
     Path nestedFile = Files.createFile(otherUsersFolder.resolve("file"));
     OtherUser.owns(otherUsersFolder);
@@ -53,8 +53,8 @@ final class UnixFileOwnershipTest {
         .isThrownBy(() -> UnixFileOwnership.requireTrusted(nestedFile, otherUsersFolder));
   }
 
-  /// A trusted owner is not enough for a world-writable file. An attacker could have hard-linked it
-  /// into `/tmp`, and a hard link keeps the original owner.
+  /// An attacker could hard-link one of the victim's world-writable files into `/tmp`, and then
+  /// edit it. The victim would still own the file, so checking the owner is not enough.
   @Test
   void rejectsWorldWritableFileInSharedTmpFolder() throws IOException {
     Files.setAttribute(folder, "unix:mode", 01777);

@@ -49,7 +49,7 @@ class CaCertificatesTest {
 
   @ParameterizedTest
   @EnumSource
-  void prefersPipCertOverEnvVariableOverSystemBundle(PathStyle style) throws Exception {
+  void choosesCaBundleFromPipConfigThenEnvironmentThenSystem(PathStyle style) throws Exception {
     Path folder = style.newFolder();
     Path systemBundle = folder.getRoot().resolve("etc/ssl/cert.pem");
     Files.createDirectories(systemBundle.getParent());

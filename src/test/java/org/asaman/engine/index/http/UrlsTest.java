@@ -76,7 +76,7 @@ class UrlsTest {
         "file:///dev/stdin",
         "a"
       })
-  void discardsUntrustedUrlThatIsLocalOrNotHttps(String url) {
+  void sanitizingReplacesLocalAndNonHttpsUrlsWithPlaceholder(String url) {
     assertThat(PackageIndexClient.sanitizeUntrustedUrl(Optional.of(URI.create(url))))
         .isEqualTo(URI.create("file:///nowhere/"));
   }
@@ -107,7 +107,7 @@ class UrlsTest {
   }
 
   @Test
-  void omitsCredentialsAndLocalPathsFromPublishedUrls() {
+  void publicUrlNeverRevealsCredentialsOrLocalPaths() {
     assertThat(
             PackageIndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
         .contains(URI.create("https://h/a/b.zip"));

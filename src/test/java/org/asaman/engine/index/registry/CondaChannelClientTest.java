@@ -26,7 +26,7 @@ final class CondaChannelClientTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http://%s/elsewhere/", "http://%s/elsewhere", "/elsewhere/"})
-  void proxiesMetadataFromPasswordProtectedMirror(String urlTemplate, @TempDir Path cache)
+  void localProxyServesRepodataOfPasswordProtectedMirror(String urlTemplate, @TempDir Path cache)
       throws IOException {
     try (FakeIndex mirror =
             new FakeIndex().requiring(HttpProxySelector.basicAuthHeader("user:secret"));

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
@@ -49,8 +49,8 @@ class PackageManagerConfigReaderTest {
   }
 
   private PackageIndexClient createClient(String lockName) {
-    IndexOptions options =
-        new IndexOptions(
+    PackageIndexOptions options =
+        new PackageIndexOptions(
             Optional.empty(),
             List.of(),
             List.of(),
@@ -61,7 +61,7 @@ class PackageManagerConfigReaderTest {
     return new PackageIndexClient(
         options,
         () ->
-            PipConfiguration.of(Optional.empty(), environment, HostFileCache.disabled())
+            PipConfiguration.of(Optional.empty(), environment, FileDependentResultCache.disabled())
                 .resolve(options, publicIndex::index),
         environment);
   }

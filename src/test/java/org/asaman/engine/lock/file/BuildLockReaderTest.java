@@ -233,7 +233,7 @@ final class BuildLockReaderTest {
   }
 
   @Test
-  void handlesLongDependencyChainsAndCycles() {
+  void detectsCycleInVeryLongDependencyChain() {
     List<LockedPackage> packages = new ArrayList<>();
     List<LockedBuildRequirement> requirements = new ArrayList<>();
     int length = 2000;

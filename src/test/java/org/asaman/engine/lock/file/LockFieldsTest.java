@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// data in `lock-fields.txt`, and the manual page `docs/trust.md`.
 final class LockFieldsTest {
   @Test
-  void testDataListsEveryBuildLockField() throws IOException {
+  void lockFieldsTextFileListsEveryTomlKeyInSchema() throws IOException {
     Set<String> fields = new TreeSet<>();
-    for (LockTableSchema table : LockTableSchema.values()) {
+    for (BuildLockTomlSchema table : BuildLockTomlSchema.values()) {
       for (String prefix : keyPrefixes(table)) {
         Stream.of(table.keys.split(" ")).map(prefix::concat).forEach(fields::add);
       }
@@ -45,7 +45,7 @@ final class LockFieldsTest {
     assertThat(LockField.all()).map(LockField::name).containsExactlyInAnyOrderElementsOf(leaves);
   }
 
-  private static List<String> keyPrefixes(LockTableSchema table) {
+  private static List<String> keyPrefixes(BuildLockTomlSchema table) {
     return switch (table) {
       case TOP, TOP_WITH_TARGETS, TOP_WITHOUT_TARGETS, TARGET, PROJECT_TARGET -> List.of("");
       case INTERPRETER -> List.of("interpreter.");
@@ -92,25 +92,26 @@ final class LockFieldsTest {
     return Stream.of(type.getRecordComponents()).map(RecordComponent::getName);
   }
 
-  /// Scans the class's Java source for TOML keys that the lock schema does not declare. Any
-  /// one-word string literal counts as a key. So does a commented-out key, such as `"# options"`.
+  /// Searches the source code of each listed class for TOML keys, and checks that
+  /// [BuildLockTomlSchema] declares them. String literals such as `"version"` or `"# options"`
+  /// count as keys.
   @ParameterizedTest
-  @ValueSource(strings = {"BuildLockReader", "BuildLockWriter", "LockHeader"})
+  @ValueSource(strings = {"BuildLockReader", "BuildLockWriter", "BuildLockHeader"})
   void readerAndWriterUseOnlyKeysDeclaredInSchema(String className) throws IOException {
     String source =
         Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", className + ".java"));
     Set<String> allowedStrings =
         new HashSet<>(Set.of("source", "seed", "allowed", "true", "file", "python"));
-    Stream.of(LockTableSchema.values())
+    Stream.of(BuildLockTomlSchema.values())
         .forEach(table -> allowedStrings.addAll(List.of(table.keys.split(" "))));
     assertThat(findAll("\"(?:# )?([a-z][\\w-]*)(?:\"| = )", source))
         .isNotEmpty()
         .isSubsetOf(allowedStrings);
-    assertThat(source).doesNotContainPattern("(?<!LockTableSchema)\\.rejectUnknownKeys");
+    assertThat(source).doesNotContainPattern("(?<!BuildLockTomlSchema)\\.rejectUnknownKeys");
   }
 
   @Test
-  void trustDocsListEveryUnconstrainedLockFileField() throws IOException {
+  void securityDocsListAllFreelyEditableLockFileFields() throws IOException {
     String section =
         findAll(
                 "(?s)### What asaman's lock can choose(.*?)\n#",

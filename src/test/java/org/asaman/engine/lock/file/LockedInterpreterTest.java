@@ -37,7 +37,7 @@ final class LockedInterpreterTest {
   }
 
   @Test
-  void lockForSystemPythonAlsoAcceptsFreeThreadedPython() {
+  void lockFileForRegularPythonAcceptsFreeThreadedButNotViceVersa() {
     LockedInterpreter standard =
         new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ false);
     LockedInterpreter freeThreaded =
@@ -54,7 +54,7 @@ final class LockedInterpreterTest {
   }
 
   @Test
-  void appendsNewPythonVersionsOldestFirst() {
+  void listsAddedPythonVersionsSortedAfterExistingOnes() {
     assertThat(
             LockOptions.DEFAULT
                 .withPythons(List.of("3.15"))

@@ -54,7 +54,7 @@ class MultiTargetBuildLockTest {
     "cp311-cp311-manylinux_2_17_x86_64, 3.11",
     "cp311-cp311-manylinux_2_17_aarch64, 3.11 on linux-aarch64"
   })
-  void selectsLockMatchingWheelPlatformTag(String tag, String target) throws IOException {
+  void selectsTargetPlatformByWheelTag(String tag, String target) throws IOException {
     MultiTargetBuildLock lock = read(target("3.11", "3.5-0") + armTarget("3.11"));
     assertThat(lock.bestMatch(WheelName.parse("a-1-" + tag + ".whl")).target()).hasToString(target);
   }
@@ -77,7 +77,7 @@ class MultiTargetBuildLockTest {
           platform=linux-aarch64        | platform=linux-x86_64       | is for another platform
           platform = "linux-aarch64"    | platform = "linux-x86_64"   | not that of its toolchain
           """)
-  void rejectsInconsistentAarch64Toolchain(
+  void rejectsArmLockFileWithWrongPlatformOrMissingPython(
       String original, String replacement, String expectedMessage) {
     assertThatThrownBy(() -> read(armTarget("3.11").replace(original, replacement)))
         .hasMessageContaining(expectedMessage);
@@ -143,13 +143,13 @@ class MultiTargetBuildLockTest {
                 + entry("a", "1", ""));
     PackageSelection selection =
         PackageSelection.parse(
-            List.of("--extra=db", "--all-groups", "--only-binary=b"), LockCreatorCommand.SYNC);
+            List.of("--extra=db", "--all-groups", "--only-binary=b"), BuildLockCreatedBy.SYNC);
     Path file = folder.resolve("r.build.toml");
     assertThat(BuildLockFile.write(lock, selection, file)).isTrue();
     assertThat(BuildLockFile.read(folder.resolve("r.txt"))).contains(lock);
     assertThat(BuildLockFile.readSelection(file)).isEqualTo(selection);
     assertThatThrownBy(
-            () -> PackageSelection.parse(List.of("--sandbox=none"), LockCreatorCommand.SYNC))
+            () -> PackageSelection.parse(List.of("--sandbox=none"), BuildLockCreatedBy.SYNC))
         .hasMessageContaining("chooses no packages");
   }
 
@@ -167,7 +167,7 @@ class MultiTargetBuildLockTest {
   }
 
   @Test
-  void diffListsBundledLibrariesBeforeBuildTools(@TempDir Path folder) throws IOException {
+  void lockDiffShowsLibraryChangesBeforeBuildToolChanges(@TempDir Path folder) throws IOException {
     MultiTargetBuildLock oldLock =
         read(
             target("3.11", "3.5.1-0")

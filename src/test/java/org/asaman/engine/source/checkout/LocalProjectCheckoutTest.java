@@ -49,15 +49,15 @@ final class LocalProjectCheckoutTest {
     return root;
   }
 
-  /// Extracts the files that a build would see to a folder, and asserts that none contains the
-  /// secret.
+  /// Writes the project files that a build would receive into a new folder, and returns that
+  /// folder. Asserts that no file contains the test's git password, [#SECRET].
   private Path createSnapshot(Path project, Map<String, String> environment) throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       return extractAndAssertNoSecret(
           LocalProjectCheckout.read(
                   project,
                   folder.resolve("out"),
-                  /* detached= */ false,
+                  /* detachHead= */ false,
                   store,
                   environment,
                   _ -> {},
@@ -127,7 +127,7 @@ final class LocalProjectCheckoutTest {
           LocalProjectCheckout.read(
                   folder.resolve("linux"),
                   outputFolder,
-                  /* detached= */ false,
+                  /* detachHead= */ false,
                   store,
                   GIT_ENVIRONMENT,
                   _ -> {},
@@ -137,7 +137,7 @@ final class LocalProjectCheckoutTest {
           LocalProjectCheckout.read(
               windowsClone,
               outputFolder,
-              /* detached= */ false,
+              /* detachHead= */ false,
               store,
               GIT_ENVIRONMENT,
               _ -> {},
@@ -213,7 +213,7 @@ final class LocalProjectCheckoutTest {
         "hooks/post-update",
         "objects/info/http-alternates"
       })
-  void stripsCredentialsFromBareRepositoryLogsAndHooks(String file) throws Exception {
+  void copiesBareGitRepositoryWithoutLeakingCredentials(String file) throws Exception {
     Path project = createRepository("project");
     git(project, "clone", "--bare", ".", "mirror");
     Path credentialsFile = project.resolve("mirror").resolve(file);
@@ -257,7 +257,7 @@ final class LocalProjectCheckoutTest {
               LocalProjectCheckout.read(
                       project,
                       folder,
-                      /* detached= */ true,
+                      /* detachHead= */ true,
                       store,
                       GIT_ENVIRONMENT,
                       _ -> {},
@@ -282,7 +282,7 @@ final class LocalProjectCheckoutTest {
               LocalProjectCheckout.read(
                   project,
                   folder,
-                  /* detached= */ true,
+                  /* detachHead= */ true,
                   store,
                   GIT_ENVIRONMENT,
                   _ -> {},

@@ -28,7 +28,7 @@ import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTree;
@@ -136,11 +136,12 @@ class CrateVendorerTest {
     assertThat(untrustedServer.requests()).isEmpty();
   }
 
-  /// asaman does not sanitize the `Cargo.toml` files of downloaded crates, so a path dependency
-  /// must never point to one.
+  /// A path dependency must not point into Cargo's download cache, because asaman has not checked
+  /// the `Cargo.toml` files there for unsafe settings.
   ///
-  /// Project `a` downloads a malicious crate. One folder of that crate is read-only, so that
-  /// cleanup cannot delete it. Project `b` then declares a path dependency on that folder.
+  /// In this test, project `a` downloads a malicious crate. The crate has a read-only folder, in an
+  /// attempt to survive the cleanup of that cache. Project `b` then declares a path dependency on
+  /// that folder.
   @ParameterizedTest
   @ValueSource(strings = {"locked = { path = 'CRATE' }", "inner = { path = '../link' }"})
   void rejectsPathDependencyPointingIntoCargoCache(String dependency) throws Exception {
@@ -357,7 +358,7 @@ class CrateVendorerTest {
                     store,
                     SandboxKind.AUTO,
                     List.of(python.basePrefix(), python.prefix()),
-                    SystemToolchain.detect(environment, HostFileCache.disabled()),
+                    SystemToolchain.detect(environment, FileDependentResultCache.disabled()),
                     environment),
             python.binary().toString(),
             python.libraryPath(),
@@ -418,8 +419,8 @@ class CrateVendorerTest {
     }
   }
 
-  /// A fake proxy that records the credentials of each request and never responds. During a
-  /// request, it also searches the command lines of all processes for the leaked test password.
+  /// A fake HTTP proxy that records the credentials it receives, and never responds. On each
+  /// request, it also checks whether the proxy password is visible in any process's command line.
   private static final class RecordingProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Queue<String> authorizationHeaders = new ConcurrentLinkedQueue<>();

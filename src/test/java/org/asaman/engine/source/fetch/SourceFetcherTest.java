@@ -93,7 +93,7 @@ class SourceFetcherTest {
   }
 
   @Test
-  void restoresMetadataFilesAfterCachePruning() throws IOException {
+  void unpacksSdistAgainIfItsMetadataWasEvictedFromCache() throws IOException {
     SdistUnpacker unpacker =
         new SdistUnpacker(
             store,

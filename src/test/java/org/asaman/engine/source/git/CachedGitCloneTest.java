@@ -62,7 +62,7 @@ class CachedGitCloneTest {
   }
 
   @Test
-  void appliesSizeLimitOnlyToFilesActuallyRead() throws Exception {
+  void rejectsOversizedFileOnlyWhenItIsRead() throws Exception {
     byte[] randomBytes = new byte[200_000];
     new Random(1).nextBytes(randomBytes);
     server.commit(

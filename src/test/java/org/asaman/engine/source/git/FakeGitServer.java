@@ -47,7 +47,8 @@ public final class FakeGitServer implements AutoCloseable {
   /// The number of upcoming anonymous git requests to reject with [#throttleStatus].
   public final AtomicInteger requestsToThrottle = new AtomicInteger();
 
-  /// If true, the server also simulates GitHub's API, and rate limiting applies to web pages too.
+  /// If true, the server behaves more like GitHub: it answers REST API calls, and it rate-limits
+  /// web pages as well as git requests.
   public volatile boolean servesApiAndThrottlesPages;
 
   /// The HTTP status with which the server rejects rate-limited requests. Two values are special:

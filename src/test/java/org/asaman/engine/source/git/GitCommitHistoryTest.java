@@ -115,7 +115,7 @@ class GitCommitHistoryTest {
   }
 
   @Test
-  void treatsAncestryAsUnknownWhenRemoteIsShallow() throws Exception {
+  void treatsCommitAsPossibleAncestorIfHistoryIsIncomplete() throws Exception {
     String oldCommit = server.commit(REPO, Map.of("a", "one"));
     git(REPO, "tag old");
     server.commit(REPO, Map.of("a", "two"));
@@ -137,7 +137,7 @@ class GitCommitHistoryTest {
   }
 
   @Test
-  void listsRemoteTrackingBranchesOnlyForLocalRepository() throws Exception {
+  void includesOriginBranchesOnlyWhenReadingUsersLocalClone() throws Exception {
     server.commit(REPO, Map.of("a", "one"));
     git(REPO, "branch 1.x");
     git("o", "clone -q demo clone");

@@ -59,8 +59,8 @@ class GitRemoteClientTest {
 
   /// Creates a clone cache that trusts the test server's certificate.
   ///
-  /// The certificate is deliberately set through `GIT_CONFIG_*` variables, which asaman also uses
-  /// to pass access tokens. The tests then fail if asaman overwrites the existing values.
+  /// The certificate is configured through `GIT_CONFIG_*` variables. This also tests that asaman
+  /// keeps the user's `GIT_CONFIG_*` variables when it adds its own.
   private GitCloneCache createCache(FakeGitServer gitServer, String tokens) throws IOException {
     Map<String, String> environment = new HashMap<>(gitServer.createEnvironment(""));
     environment.put("GIT_CONFIG_COUNT", "1");
@@ -140,7 +140,7 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void usesGitHubApiToDetectPrivateRepositoryWhenRateLimited() throws Exception {
+  void asksGitHubApiWhetherRepositoryIsPublicIfGitIsRateLimited() throws Exception {
     server.servesApiAndThrottlesPages = true;
     server.commit("o/secret", Map.of("a", "secret"));
     server.privateRepositories.add("/o/secret");
@@ -172,7 +172,7 @@ class GitRemoteClientTest {
 
   @ParameterizedTest
   @ValueSource(ints = {401, 429, 200})
-  void sendsNoTokenWhenPackageLinksToPrivateRepository(int status) throws Exception {
+  void sendsNoTokenToPrivateRepositoryNamedByUntrustedPackage(int status) throws Exception {
     server.commit("o/secret", Map.of("a", "secret"));
     server.privateRepositories.add("/o/secret");
     server.redirects.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));

@@ -28,7 +28,7 @@ class CargoFilePathsTest {
   }
 
   @Test
-  void findsNoFilesWithoutCargoToml() {
+  void ignoresCargoLockAndConfigIfCargoTomlIsMissing() {
     assertThat(
             findCargoFiles("setup.py", "Cargo.lock", ".cargo/config.toml", "NotCargo.toml")
                 .isEmpty())

@@ -37,7 +37,7 @@ class PyprojectBuildSystemTest {
   }
 
   @Test
-  void replacesAsamanBackendWithTheBackendItWraps() {
+  void readsUnderlyingBuildBackendFromToolAsamanTable() {
     PyprojectBuildSystem buildSystem =
         read(
             """
@@ -58,7 +58,7 @@ class PyprojectBuildSystemTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "[tool.asaman]", "[tool.asaman]\nbackend = 1", "[tool]\nasaman = 1"})
-  void asamanBuildBackendRequiresBackendToDelegateTo(String toolTable) {
+  void rejectsWrapperBackendIfRealBackendIsNotConfigured(String toolTable) {
     String text = "[build-system]\nrequires = []\nbuild-backend = \"asaman.backend\"\n" + toolTable;
     assertThat(catchThrowableOfType(AsamanException.class, () -> read(text)).problem())
         .isInstanceOf(Problem.BadArchive.class);

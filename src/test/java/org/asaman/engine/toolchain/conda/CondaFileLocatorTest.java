@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class CondaFileLocatorTest {
   @Test
-  void rejectsAllFilesOfCorruptPackage(@TempDir Path cache) throws IOException {
+  void rejectsWholePackageAfterFindingOneCorruptFile(@TempDir Path cache) throws IOException {
     try (CacheStore store = CacheStore.open(cache)) {
       Path folder = store.createTempFolder("package");
       MerkleTreeBuilder tree = new MerkleTreeBuilder();

@@ -40,7 +40,7 @@ final class HermeticBuildRulesTest {
 
   @ParameterizedTest
   @CsvSource({"defaults.toml, 9bad719e8d6a7d96", "defaults-3.toml, b3da51b4e194ad3a"})
-  void releasedDefaultSettingsNeverChange(String file, String hash) throws IOException {
+  void defaultSettingsFilesAreUnchangedSinceRelease(String file, String hash) throws IOException {
     String values =
         ClasspathResources.text("engine/toolchain/" + file).replaceAll("(?m)^(#.*|)\n", "");
     assertThat(Digest.ofUtf8(values).hash())
@@ -68,7 +68,7 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void newerRulesAddDefaultLibrariesForPillowAndPyarrow() throws IOException {
+  void version3AddsNativeLibrariesToPillowAndPyarrowBuilds() throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
         .contains("libavif", "zlib-ng");
@@ -111,7 +111,7 @@ final class HermeticBuildRulesTest {
           pillow==13 | ["!zlib-ng"]
           pillow==13 | []
           """)
-  void overridingLibraryDropsItsDefaultBuildOptions(String release, String libraries)
+  void skipsBuiltInSettingsThatConflictWithUserChosenLibraries(String release, String libraries)
       throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries)
@@ -122,7 +122,7 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void setsNoEnvironmentVariablesBeforeRevision3() {
+  void olderBuildRulesSetNoEnvironmentVariables() {
     assertThat(HermeticBuildRules.SECOND.environmentVariables(LinuxTargetPlatform.LINUX_AARCH64))
         .isEmpty();
     assertThat(HermeticBuildRules.THIRD.environmentVariables(LinuxTargetPlatform.LINUX_X86_64))
@@ -130,7 +130,7 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void settingsHintTellsUserToEditAsamanToml() throws IOException {
+  void errorHintShowsSettingToAddToAsamanToml() throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "")
                 .file()

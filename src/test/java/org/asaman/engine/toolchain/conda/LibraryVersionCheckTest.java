@@ -17,8 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LibraryVersionCheckTest {
   @TempDir Path folder;
 
-  /// The user requires version 2 of the library `libdb`. Each row installs that version plus a
-  /// second conda package, which may conflict with it.
+  /// Each case combines the required conda package `libdb=2` with a second package. The first three
+  /// columns are the second package's name and version, its file and its dependency. The last
+  /// column is the expected error.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -42,7 +42,8 @@ class CrossBuildStrategyTest {
         .formatted("name", content.length(), content, "\n".repeat(content.length() % 2));
   }
 
-  /// A leading `*` marks a file that came prebuilt in the sdist.
+  /// The second column lists the binaries in the wheel. A `*` marks a binary that was shipped in
+  /// the sdist instead of compiled by the build.
   @ParameterizedTest
   @CsvSource({
     "linux_aarch64, arm static-arm cut, ''",
@@ -55,7 +56,7 @@ class CrossBuildStrategyTest {
     "any, x86, x86 is x86 code",
     "manylinux_2_17_x86_64, arm, its wheel has the tag manylinux_2_17_x86_64"
   })
-  void rejectsArmWheelWithX86CodeOrPlatformTag(String platform, String files, String expectedError)
+  void rejectsX86WheelWhenBuildingForArm(String platform, String files, String expectedError)
       throws IOException {
     String name = "a-1-py3-none-" + platform + ".whl";
     List<String> sdistBinaries = new ArrayList<>();

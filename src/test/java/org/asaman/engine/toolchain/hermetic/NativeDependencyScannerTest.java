@@ -55,7 +55,7 @@ class NativeDependencyScannerTest {
   }
 
   @Test
-  void rejectsInvalidBuildLockOnlyIfHermeticOrOversized() {
+  void ignoresInvalidLockFileUnlessItPinsPythonOrIsTooLarge() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThat(createScanner(store, Map.of("pyproject.build.toml", "wrong")).readProjectLock())
           .isEmpty();

@@ -58,7 +58,7 @@ class PythonInterpreterTest {
   }
 
   @Test
-  void fingerprintIsSortedAndDeterministic() {
+  void sameInterpreterAlwaysHasSameFingerprint() {
     String fingerprint = probeSystemPython().fingerprint();
 
     assertThat(fingerprint.lines()).isSorted().anyMatch(line -> line.startsWith("binary.sha256="));

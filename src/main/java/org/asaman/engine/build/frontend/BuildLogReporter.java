@@ -1,0 +1,139 @@
+package org.asaman.engine.build.frontend;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.platform.DistroPackageLookup;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+
+/// Saves build logs, and turns failed builds into errors with a log excerpt and a hint.
+///
+/// @param isolation false if the user passed `--no-isolation`
+/// @param applicationPackages the package versions that the user's application allows. A hint to
+///   add a missing build tool suggests the same versions
+public record BuildLogReporter(
+    CacheStore store,
+    Supplier<DistroPackageLookup> distro,
+    boolean isolation,
+    Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
+    PlatformBuildStrategy buildStrategy) {
+
+  public String read(BuildActionResult result) {
+    return store.readText(result.log());
+  }
+
+  /// Searches the log of a failed build for the cause of the failure.
+  public BuildFailureExplanation explain(SourcePackage source, BuildActionResult result) {
+    return explain(source, read(result));
+  }
+
+  /// Searches error output for a known cause of failure. The text may be a build log, or an error
+  /// from loading the built extension modules.
+  public BuildFailureExplanation explain(SourcePackage source, String log) {
+    return BuildFailureExplanation.fromLog(
+        log,
+        new BuildFixAdvisor(
+            source.release(),
+            source.config(),
+            source.environment(),
+            source.buildSystem().requires(),
+            !isolation
+                ? BuildFixAdvisor.BuildToolSource.INTERPRETER
+                : source.isFolder()
+                    ? BuildFixAdvisor.BuildToolSource.PROJECT
+                    : BuildFixAdvisor.BuildToolSource.PACKAGE,
+            distro.get(),
+            applicationPackages.get()));
+  }
+
+  /// Returns the wheel that a build produced, or throws if the build failed.
+  public BuildBackendResponse.Built requireWheel(SourcePackage source, BuildActionResult result) {
+    return switch (BuildBackendResponse.fromResult(result, store)) {
+      case BuildBackendResponse.Built built -> built;
+      case BuildBackendResponse.Failed(String message) -> throw buildError(source, result, message);
+      case BuildBackendResponse.Requires _ ->
+          throw new IllegalStateException("attempts ended too early");
+    };
+  }
+
+  /// Returns the error for a failed build, including the log lines that show the cause.
+  public AsamanException buildError(
+      SourcePackage source, BuildActionResult result, String message) {
+    if (OperatingSystem.isWindows()
+        && result.exitCode() == BuildBackendResponse.NATIVE_CODE_EXIT_CODE) {
+      return nativeCodeError(source);
+    }
+    BuildFailureExplanation explanation = explain(source, result);
+    return new AsamanException(
+        new Problem.BuildFailed(
+            source.subject(),
+            buildStrategy.describeFailure(message),
+            explanation.lines(),
+            save(source, result).toString(),
+            explanation.hint().text(),
+            explanation.hint().suggestedSettings()));
+  }
+
+  /// Returns the error for a build that succeeded but produced a wheel for the wrong platform.
+  public AsamanException wrongPlatformError(SourcePackage source, String message) {
+    return errorWithoutLog(source, buildStrategy.describeFailure(message), workaroundHint(source));
+  }
+
+  /// Returns the hint for a package whose build produces no usable wheel.
+  public String workaroundHint(SourcePackage source) {
+    return source.isLocalProject()
+        ? "correct its build"
+        : buildStrategy.onlyBinaryHint(source.name());
+  }
+
+  public static AsamanException nativeCodeError(SourcePackage source) {
+    return errorWithoutLog(
+        source,
+        "has machine code, and on Windows asaman builds only pure wheels",
+        "build it on Linux, such as in the Windows Subsystem for Linux");
+  }
+
+  /// Returns a build error without a log excerpt, for failures that the log does not explain.
+  public static AsamanException errorWithoutLog(SourcePackage source, String message, String hint) {
+    return new AsamanException(
+        new Problem.BuildFailed(source.subject(), message, List.of(), "", hint));
+  }
+
+  /// Saves a build's full log in the cache's `logs` folder and returns its path. The file name
+  /// includes a hash of the content, so different logs do not overwrite each other.
+  public Path save(SourcePackage source, BuildActionResult result) {
+    return source.isFolder() ? save("sdist-", result) : save(source.release(), result);
+  }
+
+  public Path save(Release release, BuildActionResult result) {
+    return save(release.name() + "-" + release.version() + "-", result);
+  }
+
+  private Path save(String prefix, BuildActionResult result) {
+    Path logFile =
+        store.root().resolve("logs").resolve(prefix + result.log().hash().substring(0, 8) + ".log");
+    try {
+      if (!Files.exists(logFile)) {
+        store.materialize(result.log(), logFile);
+      }
+    } catch (FileAlreadyExistsException _) {
+      // A concurrent run has already saved this log.
+    } catch (IOException e) {
+      throw AsamanException.badFile(logFile, "cannot be written", e, "");
+    }
+    return logFile;
+  }
+}

@@ -1,0 +1,89 @@
+package org.asaman.engine.build.loadtest;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.wheel.WheelMetadataReader;
+
+/// The wheels that the current command has built or downloaded so far. When a new wheel is
+/// test-imported, its dependencies are installed only from these.
+public final class DependencyWheelFinder {
+  /// Maps a plug-in to the package that it extends. For example, `psycopg-c` can only be imported
+  /// after `psycopg`, but does not declare that dependency.
+  private static final Map<String, String> PLUGIN_HOSTS =
+      Map.of("psycopg-c", "psycopg", "psycopg-binary", "psycopg");
+
+  private final Map<Release, Digest> wheels = new ConcurrentSkipListMap<>();
+  private final CacheStore store;
+  private final Map<String, String> markers;
+
+  public DependencyWheelFinder(CacheStore store, Map<String, String> markers) {
+    this.store = store;
+    this.markers = markers;
+  }
+
+  /// The transitive dependencies of a wheel. A dependency is `available` if asaman has built or
+  /// downloaded it, and `missing` otherwise.
+  public record Dependencies(
+      SortedMap<ProjectName, Digest> available, SortedSet<ProjectName> missing) {}
+
+  /// Returns the package that a known plug-in extends, such as `psycopg` for `psycopg-c`. That
+  /// package must be imported before the plug-in. Its import name equals its package name.
+  static Optional<String> pluginHost(Release release) {
+    return Optional.ofNullable(PLUGIN_HOSTS.get(release.name().value()));
+  }
+
+  public void add(Release release, Digest wheel) {
+    wheels.put(release, wheel);
+  }
+
+  public Dependencies resolveDependencies(BuiltWheel wheel) {
+    return resolveDependencies(wheel.release(), wheel.digest());
+  }
+
+  public Dependencies resolveDependencies(Release release, Digest wheel) {
+    Dependencies dependencies = new Dependencies(new TreeMap<>(), new TreeSet<>());
+    Set<Requirement> visited = new HashSet<>();
+    Deque<Requirement> queue = new ArrayDeque<>(readRequirements(wheel, Set.of()));
+    pluginHost(release).map(Requirement::parse).ifPresent(queue::add);
+    while (!queue.isEmpty()) {
+      Requirement requirement = queue.remove();
+      if (visited.add(requirement)) {
+        wheels.entrySet().stream()
+            .filter(entry ->
+                entry.getKey().name().equals(requirement.name())
+                    && requirement.specifier().contains(entry.getKey().version()))
+            .findFirst()
+            .ifPresentOrElse(
+                entry -> {
+                  dependencies.available().putIfAbsent(requirement.name(), entry.getValue());
+                  queue.addAll(readRequirements(entry.getValue(), requirement.extras()));
+                },
+                () -> dependencies.missing().add(requirement.name()));
+      }
+    }
+    dependencies.available().remove(release.name());
+    return dependencies;
+  }
+
+  private List<Requirement> readRequirements(Digest wheel, Set<String> extras) {
+    return WheelMetadataReader.readRequirements(store.verifiedPath(wheel)).stream()
+        .filter(requirement -> requirement.appliesTo(markers, extras))
+        .toList();
+  }
+}

@@ -1,0 +1,263 @@
+package org.asaman.engine.build.output;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.asaman.engine.build.loadtest.DependencyWheelFinder;
+import org.asaman.engine.build.loadtest.WheelLoadChecker;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
+import org.asaman.engine.build.scheduler.BuildCompletionCallback;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.scheduler.WheelCheckResults;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.build.wheel.PublishedWheelDownloader;
+import org.asaman.engine.build.wheel.WheelBuilder;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.plan.WheelDownloadPlan;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.OutputFolderLayout;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
+
+/// Checks each built wheel, tests that its native modules can be imported, and writes it to the
+/// output folder.
+///
+/// @param supportedTags the wheel tags that the target Python supports
+public record ValidatingWheelWriter(
+    CacheStore store,
+    OutputFolder output,
+    OutputFolderLayout layout,
+    WheelBuilder builder,
+    IncompleteWheelCheck incompleteCheck,
+    PublishedWheelDownloader wheelDownloader,
+    WheelWarningReporter warnings,
+    YankedReleaseCheck yankedCheck,
+    WheelLoadChecker loadTester,
+    DependencyWheelFinder completedWheels,
+    ReusableWheelRegistry reusableWheels,
+    Supplier<Set<WheelTag>> supportedTags,
+    ProgressListener listener)
+    implements BuildCompletionCallback<ValidatingWheelWriter.PendingOutcome> {
+  /// A build result whose wheel may still need an import test. Call [#finish] to run the test once
+  /// the wheel's runtime dependencies are built.
+  public interface PendingOutcome {
+    PackageBuildOutcome finish() throws InterruptedException;
+  }
+
+  /// Returns a handler that passes each built wheel to this object, and then to `nextHandler`.
+  ///
+  /// @param pendingOutcomes receives the result of each call to this object's [#onBuilt]
+  public <T> BuildCompletionCallback<T> andThen(
+      BuildCompletionCallback<T> nextHandler, Collection<PendingOutcome> pendingOutcomes) {
+    return new BuildCompletionCallback<>() {
+      @Override
+      public T onBuilt(BuiltWheel wheel) throws InterruptedException {
+        pendingOutcomes.add(ValidatingWheelWriter.this.onBuilt(wheel));
+        return nextHandler.onBuilt(wheel);
+      }
+
+      @Override
+      public T onFailure(PackageBuildOutcome.Failed failure) {
+        return nextHandler.onFailure(failure);
+      }
+    };
+  }
+
+  /// Downloads the wheels of `only-binary` packages, and runs the remaining import tests. Returns
+  /// each package's wheel or error. Call this after all builds have ended.
+  public List<PackageBuildOutcome> finish(
+      List<PendingOutcome> buildOutcomes, List<WheelDownloadPlan> publishedPlans, int jobs)
+      throws InterruptedException {
+    List<PendingOutcome> outcomes = new ArrayList<>(buildOutcomes);
+    downloadPublished(publishedPlans)
+        .forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
+    return ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
+  }
+
+  /// Test-imports wheels that several Python versions share, such as `abi3` wheels. They were built
+  /// with another Python, so they may fail on the current one. Returns the failures.
+  public List<PackageBuildOutcome> loadTestShared(List<Path> files) throws InterruptedException {
+    List<PackageBuildOutcome> failures = new ArrayList<>();
+    for (Path file : files) {
+      Release release = WheelName.of(file).release();
+      loadTester
+          .testOnOtherPython(release, FileDependentResultCache.put(PathCanonicalizer.of(file), store), completedWheels)
+          .ifPresent(problem ->
+              failures.add(
+                  new PackageBuildOutcome.Failed(
+                      release.displayName(), Optional.of(release.name()), problem, Duration.ZERO)));
+    }
+    return failures;
+  }
+
+  private PackageBuildOutcome loadTestPublished(PackageBuildOutcome outcome)
+      throws InterruptedException {
+    if (outcome instanceof PackageBuildOutcome.Published wheel) {
+      try {
+        loadTester.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
+      } catch (AsamanException e) {
+        listener.warn(wheel.subject() + ": not tried: " + ProblemFormatter.oneLine(e.problem()));
+      }
+    }
+    return outcome;
+  }
+
+  private List<PackageBuildOutcome> downloadPublished(List<WheelDownloadPlan> publishedPlans)
+      throws InterruptedException {
+    return ParallelTasks.mapIo(
+        publishedPlans,
+        plan -> {
+          long startNanos = System.nanoTime();
+          try {
+            DistributionFile wheel = wheelDownloader.fetch(plan);
+            Digest content = wheel.digest().orElseThrow();
+            completedWheels.add(WheelName.parse(wheel.filename()).release(), content);
+            output.replacementEvent(wheel.filename(), content).ifPresent(listener::onEvent);
+            return new PackageBuildOutcome.Published(
+                WheelName.parse(wheel.filename()).release(),
+                output.writeWithoutRecord(wheel.filename(), content),
+                content,
+                Duration.ofNanos(System.nanoTime() - startNanos));
+          } catch (AsamanException e) {
+            return downloadFailure(plan, e.problem());
+          }
+        });
+  }
+
+  public static PackageBuildOutcome downloadFailure(WheelDownloadPlan plan, Problem problem) {
+    return new PackageBuildOutcome.Failed(
+        plan.subject(), plan.line().project(), problem, Duration.ZERO);
+  }
+
+  @Override
+  public PendingOutcome onFailure(PackageBuildOutcome.Failed failure) {
+    return () -> failure;
+  }
+
+  @Override
+  public Optional<PendingOutcome> findExisting(SourcePackage source) {
+    return reusableWheels
+        .find(source, supportedTags)
+        .map(wheel -> {
+          listener.onEvent(
+              new ProgressEvent.Finished(
+                  source.subject(), ProgressEvent.Outcome.CACHED, wheel.file().toString()));
+          completedWheels.add(source.release(), wheel.digest());
+          return wheel::asReused;
+        });
+  }
+
+  @Override
+  public void prepare(SourcePackage source) {
+    var _ = incompleteCheck.publishedPaths(source);
+  }
+
+  @Override
+  public PendingOutcome onBuilt(BuiltWheel builtWheel) throws InterruptedException {
+    warnings.report(builtWheel);
+    yankedCheck.check(builtWheel);
+    WheelCheckResults checks = incompleteCheck.check(builtWheel);
+    completedWheels.add(builtWheel.release(), builtWheel.digest());
+    boolean needsLoadTest =
+        WheelLoadChecker.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
+    if (needsLoadTest && !completedWheels.resolveDependencies(builtWheel).missing().isEmpty()) {
+      long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
+      listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
+      return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
+    }
+    PackageBuildOutcome outcome =
+        needsLoadTest
+            ? loadTestAndWrite(builtWheel, checks, builtWheel.startNanos())
+            : writeWheel(builtWheel, checks, builtWheel.startNanos());
+    return () -> outcome;
+  }
+
+  private PackageBuildOutcome loadTestAndWrite(
+      BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
+      throws InterruptedException {
+    try {
+      WheelLoadChecker.Verdict loadTest =
+          loadTester.testBuilt(
+              builtWheel,
+              completedWheels.resolveDependencies(builtWheel),
+              incompleteCheck.publishedPaths(builtWheel.source()));
+      return loadTest
+          .rejection()
+          .map(problem ->
+              reportFailure(builtWheel, problem, startNanos, Optional.of(loadTest.result())))
+          .orElseGet(
+              () -> writeWheel(builtWheel, checks.withLoadResult(loadTest.result()), startNanos));
+    } catch (AsamanException e) {
+      return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
+    }
+  }
+
+  private PackageBuildOutcome reportFailure(
+      BuiltWheel builtWheel,
+      Problem problem,
+      long startNanos,
+      Optional<WheelLoadResult> loadResult) {
+    listener.onEvent(
+        new ProgressEvent.Finished(builtWheel.subject(), ProgressEvent.Outcome.FAILED, ""));
+    return new PackageBuildOutcome.Failed(
+        builtWheel.subject(),
+        Optional.of(builtWheel.release().name()),
+        problem,
+        Duration.ofNanos(System.nanoTime() - startNanos),
+        loadResult);
+  }
+
+  private PackageBuildOutcome writeWheel(
+      BuiltWheel builtWheel, WheelCheckResults checks, long startNanos) {
+    SourcePackage source = builtWheel.source();
+    Digest record = store.put(builder.createRecord(builtWheel).toBytes());
+    output
+        .replacementEvent(builtWheel.fileName(), builtWheel.digest())
+        .ifPresent(listener::onEvent);
+    Path file = output.write(builtWheel.fileName(), builtWheel.digest(), record);
+    if (layout != OutputFolderLayout.WHEELS) {
+      writeSdist(source.sdist());
+    }
+    ProgressEvent.Outcome outcome =
+        builtWheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
+    listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, file.toString()));
+    PackageBuildOutcome.Wheel wheel =
+        new PackageBuildOutcome.Wheel(
+            builtWheel.name(),
+            builtWheel.version(),
+            file,
+            builtWheel.digest(),
+            record,
+            builtWheel.cached(),
+            Duration.ofNanos(System.nanoTime() - startNanos),
+            checks);
+    reusableWheels.add(source, wheel);
+    return wheel;
+  }
+
+  private void writeSdist(SourcePackage.SdistFile sdist) {
+    if (layout == OutputFolderLayout.RELEASE
+        && output.wouldReplace(sdist.fileName(), sdist.digest())) {
+      listener.note(
+          sdist.fileName()
+              + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python");
+    }
+    Path _ = output.write(sdist.fileName(), sdist.digest());
+  }
+}

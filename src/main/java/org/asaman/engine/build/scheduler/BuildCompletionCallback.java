@@ -1,0 +1,28 @@
+package org.asaman.engine.build.scheduler;
+
+import java.util.Optional;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.source.fetch.SourcePackage;
+
+/// Receives each built wheel or failed build, and turns it into a result of type `T`.
+public interface BuildCompletionCallback<T> {
+
+  /// Handles a successfully built wheel.
+  ///
+  /// Implementations may start subprocesses, because this method runs on a long-lived platform
+  /// thread. That matters because sandboxed processes die with the thread that started them.
+  T onBuilt(BuiltWheel wheel) throws InterruptedException;
+
+  /// Returns a result to reuse instead of building the package, such as a pure wheel already built
+  /// for another Python.
+  default Optional<T> findExisting(SourcePackage source) {
+    return Optional.empty();
+  }
+
+  /// Prefetches data that [#onBuilt] will need. Runs in the background while the package is being
+  /// built.
+  default void prepare(SourcePackage source) {}
+
+  /// Handles a package that produced no wheel.
+  T onFailure(PackageBuildOutcome.Failed failure);
+}

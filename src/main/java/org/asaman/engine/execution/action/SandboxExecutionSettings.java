@@ -1,0 +1,82 @@
+package org.asaman.engine.execution.action;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The conditions under which a build runs, such as its network access, user and clock. Bazel's
+/// Remote Execution API calls these platform properties.
+///
+/// @param overrides the properties that differ from the defaults, by name
+public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
+  /// The properties of a regular build: no network, and a fixed user and host name.
+  public static final SandboxExecutionSettings DEFAULT = new SandboxExecutionSettings(new TreeMap<>());
+
+  /// The property that allows network access. With it, the same inputs may give different results.
+  public static final String NETWORK = "network";
+
+  public static final String HOST_NAME = "host-name";
+
+  /// The property that sets the build's user as `NAME:UID`, such as `build:1000`. The group gets
+  /// the same name and ID.
+  public static final String USER = "user";
+
+  /// Sets a fake clock in libfaketime syntax: an offset such as `+400d`, or a timestamp at which
+  /// the clock is frozen.
+  public static final String CLOCK = "clock";
+
+  public static final String PROCESSORS = "processors";
+
+  /// The property that makes `uname` report a fake kernel version. It is used to check that the
+  /// kernel version does not affect the wheel.
+  public static final String KERNEL = "kernel";
+
+  /// The property that makes asaman launch the sandbox with an unusual umask, working directory and
+  /// environment. It is used to check that these settings of the calling process do not affect the
+  /// wheel.
+  public static final String CALLER = "caller";
+
+  /// The name of a property that forces a rebuild. Giving it a new value changes the build's cache
+  /// key, and has no other effect.
+  public static final String NONCE = "turn";
+
+  /// The property that tells a remote execution server, such as BuildBox, which root file system to
+  /// run the command in.
+  public static final String ROOTFS_DIGEST = "chrootRootDigest";
+
+  public SandboxExecutionSettings with(String property, String value) {
+    SortedMap<String, String> copy = new TreeMap<>(overrides);
+    copy.put(property, value);
+    return new SandboxExecutionSettings(copy);
+  }
+
+  public boolean hasNetwork() {
+    return overrides.containsKey(NETWORK);
+  }
+
+  public String hostName() {
+    return overrides.getOrDefault(HOST_NAME, "asaman");
+  }
+
+  public String userName() {
+    return userNameAndUid()[0];
+  }
+
+  public int uid() {
+    return Integer.parseInt(userNameAndUid()[1]);
+  }
+
+  private String[] userNameAndUid() {
+    return overrides.getOrDefault(USER, "build:1000").split(":", 2);
+  }
+
+  /// Returns the fake clock setting, or empty if the command uses the real clock.
+  public Optional<String> clock() {
+    return Optional.ofNullable(overrides.get(CLOCK));
+  }
+
+  /// Returns the number of CPUs that the command sees, or 0 for the host's actual count.
+  public int processors() {
+    return Integer.parseInt(overrides.getOrDefault(PROCESSORS, "0"));
+  }
+}

@@ -1,0 +1,81 @@
+package org.asaman.engine.execution.sandbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
+import org.asaman.engine.host.files.FilePermissions;
+
+/// Fakes the user, clock, CPU count and kernel version that a sandboxed build sees.
+record SandboxSystemInfoFaker(SandboxExecutionSettings properties) {
+  /// The path at which libfaketime is mounted in a sandbox with a fake clock.
+  private static final String LIBFAKETIME_PATH = "/run/clock/libfaketimeMT.so.1";
+
+  /// Writes fake system files such as `/etc/passwd` into `folder`, and returns their bind mounts.
+  ///
+  /// To fake the clock, libfaketime is loaded through `/etc/ld.so.preload`. Unlike `LD_PRELOAD`,
+  /// this leaves the build's environment variables unchanged.
+  List<BindMount> writeSystemFiles(Path folder, Optional<Path> rootfsLibfaketime)
+      throws IOException {
+    Map<String, String> files = new TreeMap<>();
+    String user = properties.userName();
+    int uid = properties.uid();
+    files.put(
+        "/etc/passwd",
+        "root:x:0:0:root:/:/bin/false\n%1$s:x:%2$d:%2$d:%1$s:/tmp:/bin/sh\n".formatted(user, uid));
+    files.put("/etc/group", "root:x:0:\n%s:x:%d:\n".formatted(user, uid));
+    files.put("/etc/hosts", "127.0.0.1 localhost\n");
+    files.put("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
+    List<BindMount> binds = new ArrayList<>();
+    if (properties.clock().isPresent()) {
+      binds.add(
+          new BindMount(
+              rootfsLibfaketime.or(LibfaketimeLocator::findOnHost).orElseThrow(),
+              LIBFAKETIME_PATH));
+      files.put("/etc/ld.so.preload", LIBFAKETIME_PATH + "\n");
+      files.put("/etc/faketimerc", properties.clock().get() + "\n");
+    }
+    if (properties.processors() > 0) {
+      String onlineCpus =
+          properties.processors() == 1 ? "0\n" : "0-" + (properties.processors() - 1) + "\n";
+      files.put("/sys/devices/system/cpu/online", onlineCpus);
+    }
+    for (var file : files.entrySet()) {
+      Path path = folder.resolve("" + binds.size());
+      FilePermissions.makeWorldReadable(Files.writeString(path, file.getValue()));
+      binds.add(new BindMount(path, file.getKey()));
+    }
+    return binds;
+  }
+
+  /// Returns the wrapper commands to put before the build command. If requested, `taskset` limits
+  /// the build to one CPU, and `setarch` fakes the kernel version.
+  List<String> commandPrefix() {
+    List<String> prefix = new ArrayList<>();
+    if (properties.processors() == 1) {
+      prefix.addAll(List.of("taskset", "--cpu-list", firstAllowedCpu()));
+    }
+    if (properties.overrides().containsKey(SandboxExecutionSettings.KERNEL)) {
+      prefix.addAll(List.of("setarch", "--uname-2.6"));
+    }
+    return prefix;
+  }
+
+  private static String firstAllowedCpu() {
+    try {
+      return Files.readAllLines(Path.of("/proc/self/status")).stream()
+          .filter(line -> line.startsWith("Cpus_allowed_list:"))
+          .map(line -> line.substring(line.indexOf(':') + 1).strip().split("[-,]", 2)[0])
+          .findFirst()
+          .orElse("0");
+    } catch (IOException _) {
+      return "0"; // Without /proc, assume CPU 0.
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package org.asaman.engine.index.http;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.file.FileSystemException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.ConnectTimeoutException;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// Classifies network errors as transient or permanent, and describes them for the user.
+public final class NetworkErrorClassifier {
+  private NetworkErrorClassifier() {}
+
+  /// Signals that a server is overloaded or temporarily failing, as with status 429 or 503.
+  public static final class ServerBusyException extends IOException {
+    private static final long serialVersionUID = 1L;
+    private final transient Optional<Duration> retryAfter;
+
+    public ServerBusyException(HttpResponse response) {
+      super("answers with status " + response.status());
+      this.retryAfter = response.header("Retry-After").flatMap(Backoff::parseRetryAfter);
+    }
+  }
+
+  public static Optional<Duration> retryAfter(IOException error) {
+    return error instanceof ServerBusyException busyError ? busyError.retryAfter : Optional.empty();
+  }
+
+  /// Returns true if a retry may succeed. Certificate errors and local file system errors are
+  /// permanent.
+  public static boolean isTransient(IOException error) {
+    return !hasCause(error, CertificateException.class)
+        && !hasCause(error, CertPathBuilderException.class)
+        && !(error instanceof FileSystemException);
+  }
+
+  public static String describe(IOException error, Duration timeout) {
+    return switch (error) {
+      case ServerBusyException e -> String.valueOf(e.getMessage());
+      case UnknownHostException _ -> "host name not found";
+      case ConnectTimeoutException _ -> "cannot be reached in time";
+      case ConnectException _, NoRouteToHostException _ -> "cannot be reached";
+      case SocketTimeoutException _ -> "sends nothing for " + timeout.toSeconds() + " s";
+      case SSLException e -> "no secure connection: " + e.getMessage();
+      case IOException e -> "the connection was lost (" + e.getMessage() + ")";
+    };
+  }
+
+  public static String hint(IOException error) {
+    return error instanceof SSLException && !isTransient(error)
+        ? "name the authority's certificate with pip's 'cert' or SSL_CERT_FILE"
+        : "check the network and pip's configuration (index-url, proxy)";
+  }
+
+  private static boolean hasCause(Throwable error, Class<? extends Throwable> type) {
+    return Stream.<Throwable>iterate(error, cause -> cause != null, Throwable::getCause)
+        .limit(20)
+        .anyMatch(type::isInstance);
+  }
+
+  public static AsamanException requestError(URI url, String message, String hint) {
+    return new AsamanException(new Problem.IndexFailed(Urls.redact(url), message, hint));
+  }
+}

@@ -1,0 +1,132 @@
+package org.asaman.engine.lock.file;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.project.GitMergeConflictParser;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// The options that a build lock was created with. asaman uses them to regenerate a damaged lock
+/// file.
+///
+/// @param selection the selected extras, groups and `only-binary` packages. After a Git merge
+///   conflict, it includes those of both branches
+/// @param options the Python versions, platforms and other options; empty if the file has no
+///   readable Python version
+/// @param hermeticSpecs the Python and compiler versions that were requested for `--hermetic`
+///   builds
+public record BuildLockHeader(
+    PackageSelection selection, Optional<LockOptions> options, List<ToolchainSpec> hermeticSpecs) {
+  static final BuildLockHeader NONE =
+      new BuildLockHeader(PackageSelection.DEFAULT, Optional.empty(), List.of());
+
+  /// Returns true if `text` is a build lock that was created with `--hermetic`. Such a lock has a
+  /// line like `spec = "python=3.12"`.
+  ///
+  /// Tolerates syntax errors and newer formats. Otherwise an attacker could turn off hermetic
+  /// builds by corrupting the file.
+  public static boolean isHermetic(String text) {
+    return GitMergeConflictParser.splitSides(text).stream()
+        .map(side -> TomlTableReader.parseLeniently("", side).flatten())
+        .anyMatch(BuildLockHeader::hasPythonSpec);
+  }
+
+  private static boolean hasPythonSpec(Object value) {
+    return switch (value) {
+      case Map<?, ?> table ->
+          table.entrySet().stream()
+              .anyMatch(entry ->
+                  entry.getValue() instanceof String text
+                      ? (((List<?>) entry.getKey()).getLast().equals("spec")
+                          && text.contains("python"))
+                      : hasPythonSpec(entry.getValue()));
+      case List<?> array -> array.stream().anyMatch(BuildLockHeader::hasPythonSpec);
+      default -> false;
+    };
+  }
+
+  static BuildLockHeader recover(PackageSelection selection, String text) {
+    TomlTableReader root =
+        TomlTableReader.parseLeniently("", GitMergeConflictParser.splitSides(text).getFirst());
+    try {
+      List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
+      String rulesRevision = Long.toString(root.optionalNumber("build-rules").orElse(1));
+      HermeticBuildRules rules =
+          Stream.of(HermeticBuildRules.values())
+              .filter(candidate -> candidate.toString().equals(rulesRevision))
+              .findFirst()
+              .orElse(HermeticBuildRules.FIRST);
+      List<ToolchainSpec> hermeticSpecs =
+          targets.stream()
+              .flatMap(target ->
+                  target
+                      .tableOrEmpty("toolchain")
+                      .parseOptional("spec", ToolchainSpec::parse)
+                      .stream())
+              .filter(ToolchainSpec::isHermetic)
+              .map(spec -> spec.with(rules))
+              .toList();
+      TomlTableReader interpreter = root.tableOrEmpty("interpreter");
+      List<String> pythons =
+          hermeticSpecs.isEmpty()
+              ? interpreter
+                  .optionalString("version")
+                  .map(version ->
+                      new PythonVersionName(version, interpreter.isTrue("free-threaded")).minor())
+                  .stream()
+                  .toList()
+              : hermeticSpecs.stream().map(ToolchainSpec::python).distinct().toList();
+      LockOptions options =
+          new LockOptions(
+              pythons,
+              hermeticSpecs.stream().map(ToolchainSpec::platform).toList(),
+              !hermeticSpecs.isEmpty(),
+              rules,
+              root.optionalString("build-deps").equals(Optional.of("source")));
+      return new BuildLockHeader(
+          selection, pythons.isEmpty() ? Optional.empty() : Optional.of(options), hermeticSpecs);
+    } catch (AsamanException | IllegalArgumentException _) {
+      // The build lock is malformed, so return a header without options. BuildLockReader reports
+      // the error later, when it parses the whole file.
+      return new BuildLockHeader(selection, Optional.empty(), List.of());
+    }
+  }
+
+  public static BuildLockHeader of(PackageSelection selection, MultiTargetBuildLock lock) {
+    return new BuildLockHeader(
+        selection,
+        Optional.of(LockOptions.of(lock)),
+        lock.locks().stream()
+            .flatMap(target -> target.hermeticToolchain().stream())
+            .map(PinnedToolchain::spec)
+            .toList());
+  }
+
+  /// Reads the package selection options, such as `--extra=db`, from the header of a build lock. In
+  /// version 1.0 of the file format, they are in a comment: `# options = ["--extra=db"]`.
+  static PackageSelection parseSelection(String file, String text) {
+    List<TomlTableReader> sides =
+        GitMergeConflictParser.splitSides(text).stream()
+            .map(side ->
+                side.lines()
+                    .takeWhile(line -> !line.startsWith("["))
+                    .map(line -> line.startsWith("# options") ? line.substring(2) : line)
+                    .collect(Collectors.joining("\n")))
+            .map(preamble -> TomlTableReader.parseLeniently(file, preamble))
+            .toList();
+    try {
+      return PackageSelection.parse(
+          sides.stream().flatMap(side -> side.strings("options").stream()).toList(),
+          BuildLockCreatedBy.parse(sides.getFirst().optionalString("created-by").orElse("")));
+    } catch (IllegalArgumentException e) {
+      throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "correct its 'options'");
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package org.asaman.engine.lock.file;
+
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// The allowed keys of each TOML table in a build lock.
+///
+/// An attacker could edit any value in the build lock. When you add a key, document in
+/// `lock-fields.txt` whether asaman verifies the value, for example against `pyproject.toml`.
+/// `LockFieldsTest` fails for undocumented keys.
+enum BuildLockTomlSchema {
+  TOP("lock-version created-by build-deps"),
+  TOP_WITH_TARGETS("build-rules options targets"),
+  TOP_WITHOUT_TARGETS("build-requirements"),
+  TARGET("interpreter toolchain packages only-binary"),
+  PROJECT_TARGET("interpreter toolchain project"),
+  INTERPRETER("implementation version platform free-threaded"),
+  TOOLCHAIN("spec packages"),
+  PACKAGE(
+      "name version requested sdist build-backend backend-path requires dynamic-requires"
+          + " as-of as-of-reason undated build-requirements settings crates cargo-locks"
+          + " toolchain switches wraps installer-settings"),
+  CARGO_LOCK("path text"),
+  BUILD_REQUIREMENT("name version binary from-project sdist wheels"),
+  FILE("name upload-time url path size hashes");
+
+  final String keys;
+
+  BuildLockTomlSchema(String keys) {
+    this.keys = keys;
+  }
+
+  /// Throws if the table has a key that none of the schemas allows.
+  static void rejectUnknownKeys(TomlTableReader table, BuildLockTomlSchema... schemas) {
+    table.rejectUnknownKeys(
+        Stream.of(schemas).map(schema -> schema.keys).collect(Collectors.joining(" ")),
+        BuildLockReader.RECREATE_HINT);
+  }
+}

@@ -1,0 +1,391 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.service.request.ToolchainOptions;
+import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SettingsListSorter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// The result of checking whether the build lock is up to date with the user's requirements and
+/// settings. The check covers one Python version, and needs no network or subprocess.
+///
+/// @param entries the build lock's entry for each requirement that is built from source
+/// @param publishedWheels the pinned wheel for each requirement that is downloaded instead
+public record BuildLockStalenessReport(
+    BuildLock lock,
+    Map<RequirementLine, LockedPackage> entries,
+    Map<RequirementLine, DistributionFile> publishedWheels,
+    List<Difference> differences) {
+
+  /// The reasons why a build lock can be outdated.
+  public enum Reason {
+    /// The build lock is missing or cannot be read.
+    UNREADABLE,
+    /// The user has selected different Python versions, platforms, groups or extras since the build
+    /// lock was created.
+    LOCK_OPTIONS,
+    PYTHON,
+    TOOLCHAIN,
+    /// A dependency was added or removed since the build lock was created.
+    PACKAGES,
+    /// A locked package is still a dependency, but is not built this time, for example because its
+    /// group is not selected.
+    UNSELECTED,
+    /// The build lock and the `only-binary` setting disagree on which wheels to download.
+    PUBLISHED_WHEELS,
+    SETTINGS,
+    INSTALLER_SETTINGS,
+    /// The build tools were locked with a different `--exclude-newer` date.
+    CUTOFF_DATE,
+    /// A build tool now comes from another location than when it was locked, or must now be built
+    /// from source.
+    TOOL_SOURCE
+  }
+
+  /// A reason why a build lock is outdated.
+  ///
+  /// @param release the package whose entry is outdated; empty if the reason is not specific to one
+  ///   package
+  public record Difference(Reason reason, Optional<Release> release, String message) {
+    public Difference(Reason reason, String message) {
+      this(reason, Optional.empty(), message);
+    }
+
+    /// Returns true if this machine's setup, such as its Python or `pip.conf`, could be the cause
+    /// of this difference. Verification can ignore such differences, because it rebuilds the wheels
+    /// and would notice if they changed.
+    public boolean mayDependOnMachine(LockOptions lockOptions) {
+      return reason == Reason.INSTALLER_SETTINGS
+          || reason == Reason.CUTOFF_DATE
+          || (reason == Reason.PYTHON && !lockOptions.hermetic());
+    }
+  }
+
+  /// Checks whether asaman's lock file still matches the requirements, the settings and the Python.
+  public static BuildLockStalenessReport of(
+      MultiTargetBuildLock multiTargetLock,
+      LockedInterpreter python,
+      RequirementsForInterpreter input,
+      BuildRequest request) {
+    BuildLockStalenessReport freshness =
+        comparePythonAndToolchain(
+            multiTargetLock.bestMatch(python.target()), python, request.settings());
+    LockOptions lockOptions = LockOptions.of(multiTargetLock);
+    request
+        .packages()
+        .syncSettings()
+        .map(PackageSelection.SyncSettings::lockOptions)
+        .filter(configuredOptions ->
+            request.bundle().isEmpty()
+                && !(configuredOptions
+                        .withPythons(configuredOptions.minorVersions())
+                        .equals(lockOptions)
+                    && (!lockOptions.hermetic()
+                        || lockOptions.targets().equals(multiTargetLock.targets()))))
+        .ifPresent(configuredOptions ->
+            freshness.addDifference(
+                Reason.LOCK_OPTIONS,
+                "it is for " + lockOptions + "; you chose " + configuredOptions));
+    if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
+      freshness.compareConfiguredToolchain(input.config());
+    }
+    freshness.compareRequirements(input, request.packages(), python.target());
+    freshness.entries.forEach((line, entry) ->
+        freshness.compareEntry(entry, Optional.of(line), input, request.settings()));
+    freshness.lock.packages().values().stream()
+        .filter(entry -> !entry.requested())
+        .forEach(tool -> freshness.compareEntry(tool, Optional.empty(), input, request.settings()));
+    return freshness;
+  }
+
+  /// Compares the build lock of a local project with the current Python and settings.
+  public static BuildLockStalenessReport of(
+      LocalProjectBuildPlan project, PythonInterpreter python, BuildSettings settings) {
+    BuildLockStalenessReport freshness =
+        comparePythonAndToolchain(
+            project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
+    freshness.compareBuildTools(
+        freshness.lock.projectEntry(),
+        project.installer(),
+        project.currentInstallerSettings(),
+        settings);
+    return freshness;
+  }
+
+  public boolean has(Reason reason) {
+    return differences.stream().anyMatch(difference -> difference.reason() == reason);
+  }
+
+  /// Returns true if a package's entry in the build lock can be kept as it is.
+  public boolean isUpToDate(LockedPackage entry) {
+    return !has(Reason.PYTHON)
+        && (!entry.requested() || entries.containsValue(entry))
+        && differences.stream()
+            .noneMatch(difference -> difference.release().equals(Optional.of(entry.release())));
+  }
+
+  List<LockedPackage> upToDateEntries() {
+    return lock.packages().values().stream().filter(this::isUpToDate).toList();
+  }
+
+  /// Throws if the build lock is too outdated to build from. Minor differences, such as changed pip
+  /// or uv settings, are tolerated.
+  public void requireUsable(PinnedBuildInputsFile file) {
+    Set<Reason> toleratedReasons =
+        EnumSet.of(
+            Reason.UNSELECTED,
+            Reason.PUBLISHED_WHEELS,
+            Reason.INSTALLER_SETTINGS,
+            Reason.CUTOFF_DATE);
+    AsamanException.throwIfAny(
+        differences.stream()
+            .filter(difference -> !toleratedReasons.contains(difference.reason()))
+            .<Problem>map(difference -> new Problem.StaleLock(file, difference.message(), ""))
+            .distinct()
+            .toList());
+  }
+
+  private static BuildLockStalenessReport comparePythonAndToolchain(
+      BuildLock lock, LockedInterpreter python, BuildSettings settings) {
+    BuildLockStalenessReport freshness =
+        new BuildLockStalenessReport(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+    if (!lock.isFor(python)) {
+      freshness.addDifference(
+          Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
+    }
+    if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
+      freshness.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
+    }
+    return freshness;
+  }
+
+  /// Marks the build lock as outdated if its compilers differ from the `toolchain` setting in the
+  /// project's configuration.
+  private void compareConfiguredToolchain(ProjectConfig config) {
+    Optional<ToolchainSpec> configuredSpec =
+        ExceptionTranslator.parse(
+            () -> config.option("--toolchain").map(ToolchainSpec::parse),
+            reason ->
+                AsamanException.badFile(config.file(), reason, "correct the setting 'toolchain'"));
+    if (!ToolchainOptions.ofCompilers(configuredSpec).isSatisfiedBy(lock.toolchain())) {
+      addDifference(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
+    }
+  }
+
+  private void compareRequirements(
+      RequirementsForInterpreter input, PackageSelection selection, PythonBuildTarget target) {
+    List<LockedPackage> requestedEntries = lock.requestedPackages();
+    Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (RequirementLine line : input.lines()) {
+      if (input.usesPublishedWheel(line, selection, target)) {
+        lock.findPublishedWheel(line)
+            .filter(wheel -> new PinnedWheelValidator(lock, line, wheel).isPlausible())
+            .ifPresentOrElse(
+                wheel -> publishedWheels.put(line, wheel),
+                () ->
+                    addDifference(
+                        Reason.PUBLISHED_WHEELS,
+                        "it lacks the published wheel of " + line.target()));
+        continue;
+      }
+      List<LockedPackage> candidates =
+          requestedEntries.stream().filter(entry -> entry.matchesName(line)).toList();
+      candidateEntries.addAll(candidates);
+      candidates.stream()
+          .filter(entry -> entry.satisfies(line))
+          .findFirst()
+          .ifPresentOrElse(
+              entry -> entries.put(line, entry),
+              () -> addDifference(Reason.PACKAGES, describeMismatch(candidates, line)));
+    }
+    Set<Release> usedReleases =
+        entries.values().stream().map(LockedPackage::release).collect(Collectors.toSet());
+    for (LockedPackage entry : requestedEntries) {
+      boolean isReplaced = candidateEntries.contains(entry) && has(Reason.PACKAGES);
+      if (!usedReleases.contains(entry.release()) && !isReplaced) {
+        boolean isInInput =
+            input.omissions().isOmittedByGroupOrExtra(entry.release())
+                || input.lines().stream().anyMatch(entry::matchesName);
+        addDifference(
+            isInInput ? Reason.UNSELECTED : Reason.PACKAGES,
+            entry.release().displayName() + " is locked, and no line asks for it");
+      }
+    }
+    lock.publishedWheels().stream()
+        .filter(wheel -> !publishedWheels.containsValue(wheel))
+        .forEach(wheel ->
+            addDifference(
+                Reason.PUBLISHED_WHEELS,
+                "it takes the published " + wheel.filename() + ", and you did not choose that"));
+  }
+
+  private static String describeMismatch(List<LockedPackage> candidates, RequirementLine line) {
+    if (candidates.isEmpty()) {
+      return line.target() + " is not locked";
+    }
+    Release release = candidates.getFirst().release();
+    return line.target().allows(release.version())
+        ? release.displayName() + " is locked with another sdist than the requirements name"
+        : release.displayName() + " is locked, and " + line.target() + " is asked for";
+  }
+
+  /// Compares a package's locked settings and build tools with the current configuration.
+  ///
+  /// @param line the package's line in the requirements file, which can add options such as
+  ///   `--config-settings`
+  private void compareEntry(
+      LockedPackage entry,
+      Optional<RequirementLine> line,
+      RequirementsForInterpreter input,
+      BuildSettings settings) {
+    Release release = entry.release();
+
+    List<String> currentSettings =
+        new SettingsListSorter(entry.settings())
+            .applyTo(
+                lock.defaults()
+                    .mergeWithUserConfig(
+                        input.config().forDependency(release, line), entry.installer(), release))
+            .lockLines();
+    if (!entry.settings().equals(currentSettings)) {
+      addDifference(
+          Reason.SETTINGS,
+          entry,
+          release.displayName()
+              + " has different settings: "
+              + InstallerSettingsTamperCheck.describeChanges(entry.settings(), currentSettings));
+    }
+    compareBuildTools(
+        entry, input.installer(), input.installer().forPackage(release.name()), settings);
+    entry.buildRequirements().stream()
+        .map(lock::requirement)
+        .filter(tool -> tool.prebuiltWheelReason().isPresent())
+        .forEach(tool -> checkBinaryAllowed(entry, tool, input.configWithBinariesOf(lock)));
+  }
+
+  /// Checks a build tool that is locked as a prebuilt wheel despite `build-deps = "source"`.
+  /// Reports the build lock as outdated unless the user's settings allow this exception.
+  private void checkBinaryAllowed(
+      LockedPackage entry, LockedBuildRequirement tool, ProjectConfig config) {
+    boolean isSeed = tool.prebuiltWheelReason().equals(Optional.of(BuildToolWheel.Origin.SEED));
+    if (!(isSeed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
+      addDifference(
+          Reason.TOOL_SOURCE,
+          entry,
+          "it takes the wheel of the build tool %s, which '%s' in your settings does not name"
+              .formatted(tool.release().displayName(), isSeed ? "seed" : "allow-binary"));
+    }
+  }
+
+  private void compareBuildTools(
+      LockedPackage entry,
+      PackageManagerBuildConfig installer,
+      InstallerBuildSettings currentSettings,
+      BuildSettings settings) {
+    if (!entry.installer().isEquivalentTo(currentSettings)) {
+      addDifference(
+          Reason.INSTALLER_SETTINGS,
+          entry,
+          "the settings of your installer changed ("
+              + InstallerSettingsTamperCheck.describeChanges(
+                  entry.installer().lockLines(), currentSettings.lockLines())
+              + ")");
+    }
+    if (settings.cutoff().isPresent()
+        && entry.cutoff().isPresent()
+        && !settings.cutoff().equals(entry.cutoff())) {
+      addDifference(Reason.CUTOFF_DATE, entry, "its build tools are of another date");
+    }
+    entry.buildRequirements().stream()
+        .filter(tool ->
+            !lock.requirement(tool).isSourceOnly()
+                && installer.needsSourceBuild(tool, entry.installer(), lock.fromSource()))
+        .forEach(tool ->
+            addDifference(
+                Reason.TOOL_SOURCE,
+                entry,
+                "it takes the wheel of the build tool "
+                    + tool.displayName()
+                    + ", which your settings build from source"));
+    entry.buildRequirements().stream()
+        .filter(tool -> hasSourceChanged(lock.requirement(tool), installer))
+        .forEach(tool ->
+            addDifference(
+                Reason.TOOL_SOURCE,
+                entry,
+                "its build tool "
+                    + tool.displayName()
+                    + " is not the one that your project names"));
+  }
+
+  /// Returns true if a build tool's source has changed since locking. For example, the tool came
+  /// from the index, but the project now takes it from a local folder.
+  private boolean hasSourceChanged(LockedBuildRequirement tool, PackageManagerBuildConfig installer) {
+    ProjectName name = tool.release().name();
+    PackageManagerBuildConfig.NonIndexSource location = installer.nonIndexSources().get(name);
+    if (location == null || location.folder().isPresent()) {
+      return tool.isFromProject() != (location != null);
+    }
+    // The project takes this tool from an sdist URL or path, so the build lock should pin no wheels
+    // for it. Wheels are acceptable only if the same sdist is also on the index. Only such sdists
+    // have an upload time.
+    return !tool.isSourceOnly()
+        && installer
+            .findRequirement(name)
+            .map(entries::get)
+            .flatMap(entry -> entry.sdist().uploadTime())
+            .isEmpty();
+  }
+
+  private void addDifference(Reason reason, String message) {
+    differences.add(new Difference(reason, message));
+  }
+
+  private void addDifference(Reason reason, LockedPackage entry, String message) {
+    differences.add(new Difference(reason, Optional.of(entry.release()), message));
+  }
+
+  /// Returns warnings for pip or uv settings that have changed since locking. The build keeps using
+  /// the locked values.
+  Stream<String> warnings(Path file) {
+    return differences.stream()
+        .filter(difference -> difference.reason() == Reason.INSTALLER_SETTINGS)
+        .map(difference ->
+            file + " decides, though " + difference.message() + "; to apply them, run asaman lock")
+        .distinct();
+  }
+}

@@ -1,0 +1,340 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.BuildLockHeader;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.snapshot.FileAccessTracker;
+
+/// Caches parsed requirements files, lock files and settings, so that one command parses each file
+/// only once.
+public final class ParsedProjectFileCache {
+  private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles =
+      new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, ProjectConfig> configs = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, BuildLock> bundleLocks = new ComputeOnceMap<>();
+  private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();
+  private final Map<String, String> environment;
+  private final GroupAndExtraSelection selection;
+
+  public ParsedProjectFileCache(Map<String, String> environment, GroupAndExtraSelection selection) {
+    this.environment = environment;
+    this.selection = selection;
+  }
+
+  /// A build lock that is parsed on first use. The file may be missing or corrupt.
+  ///
+  /// @param content supplies the parsed file, and throws if it is corrupt
+  /// @param contentForUpdate supplies the parsed file even if it has Git merge conflicts. Broken
+  ///   entries are left out, so that they get locked again
+  public record LazyLock(
+      PinnedBuildInputsFile file,
+      Supplier<BuildLockHeader> header,
+      Supplier<Optional<MultiTargetBuildLock>> content,
+      Supplier<Optional<MultiTargetBuildLock>> contentForUpdate) {
+    /// Returns the Python and compiler versions that the build lock was created for. The list is
+    /// empty unless it was created with `--hermetic`.
+    public List<ToolchainSpec> hermeticToolchains() {
+      return header.get().hermeticSpecs();
+    }
+
+    /// Returns the parsed build lock, or empty if its file is missing or corrupt. This hides parse
+    /// errors, so use it only if the file is about to be overwritten anyway.
+    public Optional<MultiTargetBuildLock> tryRead() {
+      return ExceptionTranslator.tryFind(contentForUpdate);
+    }
+
+    Optional<BuildLock> bestMatch(PythonInterpreter python) {
+      return content.get().map(lock -> lock.bestMatch(python.target()));
+    }
+  }
+
+  public LazyLock lockOf(Path requirements) {
+    return cachedLock(
+        new PinnedBuildInputsFile(
+            BuildLockFile.pathFor(requirements), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
+        requirements);
+  }
+
+  LazyLock lockOfProject(Path folder) {
+    return cachedLock(
+        new PinnedBuildInputsFile(
+            BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK),
+        folder);
+  }
+
+  private LazyLock cachedLock(PinnedBuildInputsFile pinFile, Path input) {
+    return locks.computeIfAbsent(
+        pinFile.path(),
+        file -> {
+          Lazy<Optional<MultiTargetBuildLock>> content =
+              new Lazy<>(() -> BuildLockFile.read(file, input));
+          return new LazyLock(
+              pinFile,
+              new Lazy<>(() -> BuildLockFile.readHeader(file, content)),
+              content,
+              new Lazy<>(() ->
+                  ExceptionTranslator.tryGet(content)
+                      .orElseGet(() -> BuildLockFile.readForUpdate(file, input))));
+        });
+  }
+
+  /// Writes a build lock to `file`, and discards the cached copy of that file.
+  ///
+  /// @return true if the file changed
+  public boolean writeLock(
+      MultiTargetBuildLock lock, PackageSelection packageSelection, Path file) {
+    locks.remove(file);
+    return BuildLockFile.write(lock, packageSelection, file);
+  }
+
+  public List<LazyLock> locks(BuildRequest request) {
+    return Stream.concat(
+            request.requirements().stream().map(this::lockOf),
+            request.projects().stream().map(this::lockOfProject))
+        .toList();
+  }
+
+  /// Imports the files of the `--bundle` archive into the cache, and returns the lock stored in
+  /// that archive. Returns empty without `--bundle`.
+  Optional<BuildLock> loadBundle(BuildRequest request, CacheStore store) {
+    return request
+        .bundle()
+        .map(file -> bundleLocks.get(file, () -> OfflineBundle.importIntoCache(file, store)));
+  }
+
+  /// Checks the requirements files early, before a Python is downloaded. Throws only for errors
+  /// that apply to every Python version, such as a syntax error.
+  void validate(BuildRequest request) {
+    List<Problem> problems = new ArrayList<>();
+    for (Path path : request.requirements()) {
+      problems.addAll(parse(path).problems());
+      parse(path)
+          .requirements()
+          .ifPresent(file ->
+              problems.addAll(
+                  findUnbuildable(
+                      path,
+                      file.lines().stream()
+                          .filter(line ->
+                              line.target().marker().isEmpty()
+                                  && !(line.target() instanceof RequirementTarget.WorkspaceProject))
+                          .toList(),
+                      !request.noHash() || file.options().requireHashes())));
+    }
+    AsamanException.throwIfAny(problems);
+  }
+
+  public DependencyFileReader.ParsedFile parse(Path file) {
+    return parsedFiles.get(
+        file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
+  }
+
+  /// Parses a requirements or lock file, and caches it together with its project's settings. Call
+  /// this before passing the file to any other method.
+  ///
+  /// Relative paths in the file are resolved against `projectRoot`. If a path is not found there,
+  /// the file is parsed again relative to the working directory, as pip would.
+  public void preload(Path file, Path projectRoot, ProjectConfig config) {
+    ProjectConfig _ = configs.get(file, () -> config);
+    DependencyFileReader reader = new DependencyFileReader(environment, Map::of, selection);
+    DependencyFileReader.ParsedFile _ =
+        parsedFiles.get(
+            file,
+            () -> {
+              DependencyFileReader.ParsedFile parsedFromRoot = reader.parse(file, projectRoot);
+              boolean isValid =
+                  parsedFromRoot.lock().isPresent()
+                      || (parsedFromRoot.problems().isEmpty()
+                          && parsedFromRoot.allEntries().stream()
+                              .noneMatch(line ->
+                                  line.target() instanceof RequirementTarget.ArchivePath archive
+                                      && Files.notExists(archive.path())));
+              return isValid ? parsedFromRoot : reader.parse(file);
+            });
+  }
+
+  ProjectConfig readConfig(Path file) {
+    return configs.get(file, () -> UnixFileOwnership.readConfigBeside(file));
+  }
+
+  /// Selects the requirements that match `markers`. Hashes are optional unless the file has
+  /// `--require-hashes`.
+  public RequirementsForInterpreter selectAllowingUnhashed(Path path, Map<String, String> markers) {
+    return select(path, /* noHash= */ true, markers);
+  }
+
+  public RequirementsForInterpreter select(Path path, boolean noHash, Map<String, String> markers) {
+    return select(List.of(path), noHash, markers).getFirst();
+  }
+
+  /// Selects the requirements that match `markers` in each file. The errors of all files are
+  /// collected and thrown together.
+  public List<RequirementsForInterpreter> select(
+      List<Path> paths, boolean noHash, Map<String, String> markers) {
+    DependencyFileReader reader = new DependencyFileReader(environment, () -> markers, selection);
+    List<Problem> problems = new ArrayList<>();
+    List<RequirementsForInterpreter> inputs = new ArrayList<>();
+    for (Path path : paths) {
+      try {
+        DependencyFileReader.SelectionResult input =
+            reader.selectWithOmissions(parse(path), problems);
+        RequirementsFile file = input.file();
+        List<RequirementLine> lines =
+            file.applicableLines(markers).stream()
+                .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
+                .toList();
+        if (!selection.forInstall()) {
+          problems.addAll(findUnbuildable(path, lines, !noHash || file.options().requireHashes()));
+        }
+        // Track local archives, so that the next asaman run notices if they change. Do it here,
+        // because FileAccessTracker may miss the reads that build threads make later.
+        lines.forEach(line -> {
+          if (line.target() instanceof RequirementTarget.ArchivePath archive) {
+            FileAccessTracker.track(archive.path());
+          }
+        });
+        ProjectConfig config = readConfig(path);
+        PackageManagerBuildConfig installer =
+            selection.forInstall()
+                ? PackageManagerBuildConfig.NONE
+                : new InstallerConfigReader(path, lines, environment, markers)
+                    .read(config, file.optionLines(), input.nonIndexPackages());
+        inputs.add(
+            new RequirementsForInterpreter(path, file, lines, config, input.omissions(), installer));
+      } catch (AsamanException e) {
+        problems.add(e.problem());
+      }
+    }
+    AsamanException.throwIfAny(problems);
+    return inputs.stream().map(input -> input.withSourcesOf(inputs)).toList();
+  }
+
+  private List<Problem> findUnbuildable(
+      Path path, List<RequirementLine> lines, boolean hashesRequired) {
+    List<Problem> problems = new ArrayList<>();
+    boolean isLockFile = parse(path).lock().isPresent();
+    long unhashedCount = lines.stream().filter(RequirementLine::lacksHash).count();
+    boolean summarizeMissingHashes = hashesRequired && unhashedCount > (isLockFile ? 0 : 3);
+    if (summarizeMissingHashes) {
+      String stem = path.toString().replaceFirst("\\.(in|txt)$", "");
+      String sourceFile = Files.exists(Path.of(stem + ".in")) ? stem + ".in" : path.toString();
+      problems.add(
+          new Problem.BadFile(
+              path.toString(),
+              unhashedCount
+                  + (unhashedCount == 1 ? " line has" : " lines have")
+                  + " no hash ("
+                  + ProblemFormatter.abbreviateList(
+                      lines.stream()
+                          .filter(RequirementLine::lacksHash)
+                          .map(line -> line.target().toString())
+                          .toList(),
+                      3)
+                  + ")",
+              (isLockFile
+                      ? "lock from an index that states hashes"
+                      : "run uv pip compile --universal --generate-hashes %s -o %s.txt"
+                          .formatted(sourceFile, stem))
+                  + ", or pass --no-hash to trust the index"));
+    }
+    lines.forEach(line ->
+        line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
+    // A lock may list two versions of a package for mutually exclusive groups, extras or workspace
+    // members. Do not report that as a version conflict.
+    if (!isLockFile || !(selection.hasAllGroupsOrExtras() || parse(path).hasConflicts())) {
+      problems.addAll(findVersionConflicts(lines));
+    } else {
+      problems.addAll(findIndexConflicts(lines));
+    }
+    return problems;
+  }
+
+  /// Finds requirements that take the same package version from two indexes, with different hashes.
+  /// asaman cannot build both, because the wheels would have the same file name.
+  private static List<Problem> findIndexConflicts(List<RequirementLine> lines) {
+    Map<String, RequirementLine> firstByTarget = new HashMap<>();
+    List<Problem> problems = new ArrayList<>();
+    for (RequirementLine line : lines) {
+      RequirementLine earlierLine = firstByTarget.putIfAbsent(line.target().toString(), line);
+      if (earlierLine != null
+          && !earlierLine.index().equals(line.index())
+          && !earlierLine.hashes().equals(line.hashes())) {
+        problems.add(
+            line.origin()
+                .problem(
+                    line.target()
+                        + " also comes from another index, with other files, and both wheels would have one name",
+                    "take it from one index, or sync only one of those extras or groups"));
+      }
+    }
+    return problems;
+  }
+
+  /// Finds projects that are pinned to two different versions, which pip rejects too.
+  private static List<Problem> findVersionConflicts(List<RequirementLine> lines) {
+    Map<ProjectName, RequirementLine> firstByName = new HashMap<>();
+    List<Problem> problems = new ArrayList<>();
+    for (RequirementLine line : lines) {
+      if (line.target() instanceof RequirementTarget.Named(Requirement requirement)) {
+        RequirementLine earlierLine = firstByName.putIfAbsent(requirement.name(), line);
+        if (earlierLine != null
+            && earlierLine.target()
+                instanceof RequirementTarget.Named(Requirement earlierRequirement)
+            && earlierRequirement.specifier().pinnedVersion().isPresent()
+            && requirement
+                .specifier()
+                .pinnedVersion()
+                .filter(pin -> !earlierRequirement.specifier().contains(pin))
+                .isPresent()) {
+          problems.add(
+              new Problem.InvalidInput(
+                  line.origin().file(),
+                  line.origin().line(),
+                  0,
+                  requirement
+                      + " contradicts "
+                      + earlierRequirement
+                      + " in line "
+                      + earlierLine.origin().line(),
+                  "keep one of them"));
+        }
+      }
+    }
+    return problems;
+  }
+}

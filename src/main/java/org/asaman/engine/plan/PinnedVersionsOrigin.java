@@ -1,0 +1,70 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+
+/// Says where the versions of a package's build tools, compilers and libraries come from, such as a
+/// lock file.
+public sealed interface PinnedVersionsOrigin {
+  /// No versions are pinned. The versions of the build tools, compilers and libraries are resolved
+  /// at build time.
+  record None() implements PinnedVersionsOrigin {}
+
+  /// The versions of the build tools, compilers and libraries come from asaman's lock file.
+  record Locked(PinnedBuildInputsFile pinFile, BuildLock lock, LockedPackage entry)
+      implements PinnedVersionsOrigin {
+    public Path file() {
+      return pinFile.path();
+    }
+
+    public boolean pinsPython() {
+      return lock.hermeticToolchain().isPresent();
+    }
+
+    /// Checks that the build lock's conda packages provide the Python that its `interpreter` table
+    /// names. Otherwise environment markers would be evaluated for the wrong Python.
+    public void requireLockedPython(PythonInterpreter installedPython) {
+      LockedInterpreter actualPython = LockedInterpreter.of(installedPython);
+      if (pinsPython() && !actualPython.equals(lock.interpreter())) {
+        throw pinFile.invalidPin("it names " + lock.interpreter() + ", but pins " + actualPython);
+      }
+      if (entry.pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
+        throw pinFile.invalidPin(
+            entry.release().displayName() + ": its pins replace the Python of all builds");
+      }
+    }
+  }
+
+  /// Versions read from a wheel's build record (its `.build.json` file), in order to rebuild that
+  /// wheel. The build record is untrusted input.
+  ///
+  /// @param tools the recorded build tools, or empty to resolve the build tools again
+  record Recorded(
+      PinnedBuildInputsFile file,
+      Optional<List<PinnedBuildRequirement>> tools,
+      List<String> dynamicRequires,
+      LockedCrates crates,
+      Optional<PinnedToolchain> toolchain,
+      PackagePins packagePins)
+      implements PinnedVersionsOrigin {}
+
+  /// The versions that were used to build a local project's sdist. The project's wheel must be
+  /// built with the same versions.
+  ///
+  /// @param cutoff the `--exclude-newer` date for resolving build tools, if the project has no
+  ///   build lock
+  /// @param packagePins the pinned compilers and native libraries
+  record Project(LocalProjectBuildPlan plan, ExcludeNewerCutoff cutoff, PackagePins packagePins)
+      implements PinnedVersionsOrigin {}
+}

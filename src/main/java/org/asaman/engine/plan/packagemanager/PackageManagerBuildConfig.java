@@ -1,0 +1,128 @@
+package org.asaman.engine.plan.packagemanager;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.InstallerBuildSettings.Setting;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// The build-related configuration of a project's installer, such as uv or pip.
+///
+/// @param globalSettings the settings that apply to all packages
+/// @param projectCutoffs the `exclude-newer` cutoff dates that are set in the project's own files
+/// @param requirements the project's dependencies
+/// @param nonIndexSources the git, URL or path sources of packages. These packages must never be
+///   fetched from an index
+/// @param config the project's asaman settings
+/// @param warnings one message for each installer setting that asaman ignores
+public record PackageManagerBuildConfig(
+    List<Setting> globalSettings,
+    List<Setting> projectCutoffs,
+    SortedMap<ProjectName, List<Setting>> settingsByPackage,
+    List<RequirementLine> requirements,
+    SortedMap<ProjectName, NonIndexSource> nonIndexSources,
+    ProjectConfig config,
+    List<String> warnings) {
+  public static final PackageManagerBuildConfig NONE =
+      new PackageManagerBuildConfig(
+          List.of(),
+          List.of(),
+          new TreeMap<>(),
+          List.of(),
+          new TreeMap<>(),
+          ProjectConfig.NONE,
+          List.of());
+
+  /// The origin of a package that comes from git, a URL or a path instead of an index.
+  ///
+  /// @param declaredIn the setting or file that declares the origin, such as `[tool.uv.sources]`
+  /// @param folder the package's folder, if it is a local project
+  public record NonIndexSource(String declaredIn, Optional<Path> folder) {}
+
+  public InstallerBuildSettings forPackage(ProjectName name) {
+    return new InstallerBuildSettings(
+        Stream.concat(
+                settingsByPackage.getOrDefault(name, List.of()).stream(), globalSettings.stream())
+            .toList());
+  }
+
+  public Optional<RequirementLine> findRequirement(ProjectName name) {
+    return requirements.stream()
+        .filter(requirement -> requirement.project().equals(Optional.of(name)))
+        .findFirst();
+  }
+
+  /// Returns true if the user's settings force a build tool to be built from source. Either
+  /// `no-binary` lists the tool, or the user has configured patches for it.
+  ///
+  /// If the application also depends on the tool at run time, the patches are meant for that
+  /// dependency and are ignored here.
+  ///
+  /// @param buildsToolsFromSource true with `--build-deps=source`. Patches are then applied anyway,
+  ///   so only `no-binary` is checked
+  public boolean needsSourceBuild(
+      Release tool, InstallerBuildSettings settings, boolean buildsToolsFromSource) {
+    return settings.isNoBinary(tool.name())
+        || (!buildsToolsFromSource
+            && findRequirement(tool.name()).isEmpty()
+            && !config.forPackage(tool.name(), tool.version()).patches().isEmpty());
+  }
+
+  /// Returns a string for cache keys that changes whenever an installer setting changes.
+  public String fingerprint() {
+    return List.of(globalSettings, settingsByPackage, nonIndexSources, warnings).toString();
+  }
+
+  /// Returns a copy with the git, URL and path sources from a dependency's `[tool.uv.sources]`
+  /// table added. A package with such a source is never downloaded from an index.
+  public PackageManagerBuildConfig withSourcesOf(TomlTableReader pyproject) {
+    TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
+    SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(nonIndexSources);
+    sources.keys().stream()
+        .filter(name ->
+            PackageManagerConfigReader.dependencyTables(sources, name).stream()
+                .anyMatch(source -> !source.has("index")))
+        .forEach(name ->
+            mergedSources.putIfAbsent(
+                sources.parseValue(name, name, ProjectName::of),
+                new NonIndexSource("its [tool.uv.sources]", Optional.empty())));
+    return new PackageManagerBuildConfig(
+        globalSettings,
+        projectCutoffs,
+        settingsByPackage,
+        requirements,
+        mergedSources,
+        config,
+        warnings);
+  }
+
+  /// Returns a copy with another project's git, URL and path dependencies added.
+  ///
+  /// This is for projects that are built together. If one takes `foo` from git, the others must not
+  /// download `foo` from an index.
+  public PackageManagerBuildConfig withSourcesOf(PackageManagerBuildConfig other) {
+    SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(other.nonIndexSources);
+    mergedSources.putAll(nonIndexSources);
+    Stream<RequirementLine> directRequirements =
+        other.requirements.stream()
+            .filter(requirement -> !(requirement.target() instanceof RequirementTarget.Named));
+    return new PackageManagerBuildConfig(
+        globalSettings,
+        projectCutoffs,
+        settingsByPackage,
+        Stream.concat(requirements.stream(), directRequirements).distinct().toList(),
+        mergedSources,
+        config,
+        warnings);
+  }
+}

@@ -1,0 +1,63 @@
+package org.asaman.engine.service;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.asaman.engine.build.output.ReusableWheelRegistry;
+import org.asaman.engine.build.project.LocalProjectSdist;
+import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
+import org.asaman.engine.build.scheduler.BuildCompletionCallback;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// Describes what to build for one Python version on one platform, and where the wheels go.
+///
+/// @param buildPlan the packages to build and the published wheels to download
+/// @param lock the plan for updating the build lock during the build; empty if no update is needed
+public record SingleTargetBuildPlan(
+    BuildPlan buildPlan, Optional<LockUpdatePlan> lock, Destination destination) {
+  /// Says what to do with the built wheels, such as writing them to the output folder or leaving
+  /// them in the cache.
+  public sealed interface Destination {}
+
+  /// A destination that copies the built wheels to the output folder, and tests that they can be
+  /// imported.
+  ///
+  /// @param projectSdists the sdists already built from local project folders
+  record ToOutput(List<LocalProjectSdist> projectSdists, ReusableWheelRegistry reusableWheels)
+      implements Destination {}
+
+  /// Leaves the built wheels in the cache, and tests that they can be imported.
+  ///
+  /// @param existingWheels previously built wheels, available as dependencies during the import
+  ///   test
+  public record ToCache(Map<Release, Path> existingWheels) implements Destination {}
+
+  /// Tests that wheels can be imported with the target Python version. Builds nothing.
+  ///
+  /// @param sharedWheels the wheels to test, which were built with another Python version
+  public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels)
+      implements Destination {}
+
+  /// Passes each built wheel to the handler that `handlerFactory` creates. The handler verifies the
+  /// wheel, for example by rebuilding it. No remote build server is used.
+  public record ToVerifier(
+      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<PackageBuildOutcome>> handlerFactory)
+      implements Destination {}
+
+  /// Returns a plan that updates the build lock for all packages, and also builds wheels for the
+  /// packages that match `shouldBuild`.
+  public static SingleTargetBuildPlan forLock(
+      LockUpdatePlan lock,
+      Predicate<RequirementLine> shouldBuild,
+      Map<Release, Path> existingWheels) {
+    return new SingleTargetBuildPlan(
+        lock.planEarlyBuilds(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
+  }
+}

@@ -1,0 +1,55 @@
+package org.asaman.engine.toolchain;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import org.asaman.engine.execution.sandbox.SandboxPreflightCheck;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.FileDependentResultCache;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
+
+/// The state shared by all builds in one asaman process.
+///
+/// @param sourceLocks one mutex per source digest, so that two threads never build the same source
+///   code at once
+public record SharedBuildResources(
+    String program,
+    Path uv,
+    CacheStore store,
+    Map<String, String> environment,
+    SandboxPreflightCheck sandboxCheck,
+    PerKeyMutex<Digest> sourceLocks) {
+
+  public SharedBuildResources(
+      String program, Path uv, CacheStore store, Map<String, String> environment) {
+    this(
+        program,
+        uv,
+        store,
+        TrackedEnvironmentVariables.of(environment),
+        new SandboxPreflightCheck(store, environment),
+        new PerKeyMutex<>());
+  }
+
+  /// Returns the on-disk cache that avoids rehashing unchanged files on this machine, such as the
+  /// Python binary.
+  public FileDependentResultCache hostFileCache() {
+    return FileDependentResultCache.backedBy(store);
+  }
+
+  /// Runs `task` while holding a mutex for the given source digest. If two threads build the same
+  /// source, the second one waits and can then reuse the cached wheel.
+  public <T> T withSourceLock(Digest source, ValueOrProblem.Step<T> task)
+      throws InterruptedException {
+    ReentrantLock lock = sourceLocks.forKey(source);
+    lock.lockInterruptibly();
+    try {
+      return task.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

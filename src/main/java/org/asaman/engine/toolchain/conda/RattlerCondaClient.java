@@ -1,0 +1,314 @@
+package org.asaman.engine.toolchain.conda;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.files.ExtractionDirectory;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.RequestResponseProcessPool;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.LoopbackServer;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.registry.CondaChannelClient;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.resource.ClasspathResources;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Runs py-rattler, the conda project's client library, in subprocesses to resolve and unpack conda
+/// packages. The py-rattler wheel is pinned by hash and downloaded from the user's package index.
+public final class RattlerCondaClient {
+  static final String WHEEL_FILE_NAME =
+      "py_rattler-0.30.0-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
+  private static final Digest WHEEL_DIGEST =
+      new Digest("01f325df4a174af9f7ebdc286f2c8dcda71f9719d2c3a96c8d6768aa76714a6d", 26_713_077);
+  private static final String CHANNEL = "conda-forge";
+  private static final int MIN_PYTHON_MINOR = 10;
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(30);
+  private final CacheStore store;
+  private final PackageIndexClient index;
+  private final PythonInterpreter interpreter;
+  private final Supplier<SortedMap<String, String>> networkVariables;
+  private final String channelLocation;
+  private final Lazy<List<String>> command = new Lazy<>(this::prepareCommand);
+
+  private final Lazy<CondaChannelClient> channel;
+
+  /// Holds a single solver process, so that the channel index is loaded only once per run.
+  private final RequestResponseProcessPool solverPool =
+      new RequestResponseProcessPool(1, this::prepareSolver);
+
+  private final RequestResponseProcessPool unpackerPool =
+      new RequestResponseProcessPool(
+          Runtime.getRuntime().availableProcessors(),
+          () ->
+              new RequestResponseProcessPool.WorkerSpec(
+                  createProcess(Map.of()), Optional::empty, () -> {}));
+
+  record Response(Outcome outcome, List<String> lines) {}
+
+  enum Outcome {
+    DONE,
+    NO_SOLUTION,
+    WITHDRAWN,
+    FAILED
+  }
+
+  /// The operations of `client.py`, the script that calls py-rattler. Do not rename the constants:
+  /// the script receives their names in lower case.
+  enum Task {
+    VERSIONS,
+    SOLVE,
+    CHOOSE,
+    UPGRADE,
+    LIBRARIES,
+    DEPENDENCIES,
+    UNMET,
+    TOO_RECENT,
+    ADDRESS,
+    UNPACK
+  }
+
+  /// Creates a client for conda-forge or a mirror of it.
+  ///
+  /// @param networkVariables the proxy and certificate environment variables for the subprocess
+  ///   that runs py-rattler, the conda solver
+  public RattlerCondaClient(
+      CacheStore store,
+      PackageIndexClient index,
+      PythonInterpreter interpreter,
+      Supplier<SortedMap<String, String>> networkVariables,
+      Optional<String> mirror,
+      Function<String, CondaChannelClient> channelFactory) {
+    this.store = store;
+    this.index = index;
+
+    this.interpreter = interpreter;
+    this.networkVariables = networkVariables;
+    this.channelLocation =
+        mirror
+            .map(location ->
+                location.contains("://")
+                    ? location
+                    : Path.of(location).toAbsolutePath().toUri().toString())
+            .orElse(CHANNEL);
+    this.channel =
+        new Lazy<>(() ->
+            channelFactory.apply(
+                mirror.isPresent()
+                    ? channelLocation
+                    : run(unpackerPool, Task.ADDRESS, List.of(CHANNEL), () -> {}).getFirst()));
+  }
+
+  CondaChannelClient channel() {
+    return channel.get();
+  }
+
+  /// Returns the channel name or the mirror URL, with any credentials removed.
+  String redactedLocation() {
+    return CondaChannelClient.redactSecrets(channelLocation);
+  }
+
+  Digest fetchWheel() {
+    if (store.has(WHEEL_DIGEST)) {
+      return WHEEL_DIGEST;
+    }
+    DistributionFile file =
+        index.findProject(ProjectName.of("py-rattler")).stream()
+            .flatMap(project -> project.files().stream())
+            .filter(candidate -> candidate.filename().equals(WHEEL_FILE_NAME))
+            .findFirst()
+            .orElseThrow(() ->
+                new AsamanException(
+                    new Problem.BadTool(
+                        WHEEL_FILE_NAME,
+                        "is needed for toolchains, and your index does not have it",
+                        "name an index that has it with --with-index URL")));
+    return index.download(file, List.of(Hash.sha256(WHEEL_DIGEST.hash())), store);
+  }
+
+  /// Runs a task in the solver process, and returns the lines of its response.
+  List<String> query(Task task, List<String> arguments) {
+    return run(solverPool, task, arguments, () -> {});
+  }
+
+  /// Unpacks a conda archive into a new folder.
+  ///
+  /// @param watchdog called periodically during unpacking; may throw to abort it
+  void unpack(Path archive, Path target, Runnable watchdog) {
+    var _ =
+        run(unpackerPool, Task.UNPACK, List.of(archive.toString(), target.toString()), watchdog);
+  }
+
+  private List<String> run(
+      RequestResponseProcessPool pool, Task task, List<String> arguments, Runnable watchdog) {
+    JsonMapper json = JsonMapper.shared();
+    try {
+      Response response =
+          json.readValue(
+              pool.send(
+                  json.writeValueAsString(
+                      Map.of("task", task.name().toLowerCase(Locale.ROOT), "items", arguments)),
+                  watchdog),
+              Response.class);
+      if (response.outcome() != Outcome.DONE) {
+        throw new AsamanException(toProblem(task, arguments, response));
+      }
+      return response.lines();
+    } catch (IOException e) {
+      throw new AsamanException(
+          new Problem.BadTool(
+              "py-rattler", "failed (" + e.getMessage() + ")", "run the command again"),
+          e);
+    } catch (InterruptedException _) {
+      throw ParallelTasks.cancelled("interrupted while py-rattler was running");
+    }
+  }
+
+  private Problem toProblem(Task task, List<String> arguments, Response response) {
+    String reason =
+        " ("
+            + DisplayTextSanitizer.truncate(
+                CondaChannelClient.redactSecrets(response.lines().getFirst())
+                    .strip()
+                    .replaceAll("\\s+", " "),
+                300)
+            + ")";
+    if (task == Task.UNPACK) {
+      return new Problem.BadArchive(
+          String.valueOf(Path.of(arguments.getFirst()).getFileName()),
+          "",
+          "cannot be unpacked" + reason);
+    }
+    return switch (response.outcome()) {
+      case WITHDRAWN ->
+          new Problem.BadFile(
+              redactedLocation(),
+              "no longer lists a package that your lock pins" + reason,
+              "run asaman lock --upgrade");
+      case NO_SOLUTION ->
+          new Problem.NotFound(
+              "a toolchain with these versions",
+              "in " + redactedLocation() + reason,
+              "choose other versions, or another --toolchain-mirror");
+      case FAILED, DONE ->
+          new Problem.IndexFailed(
+              redactedLocation(),
+              "cannot be read" + reason,
+              "check your network and --toolchain-mirror");
+    };
+  }
+
+  private RequestResponseProcessPool.WorkerSpec prepareSolver() {
+    // Preparing the command can throw. Do it first, so that the server below is not left running.
+    var _ = command.get();
+    Map<String, String> variables = new HashMap<>(networkVariables.get());
+    LoopbackServer relay = channel().startProxy();
+    variables.put("CHANNEL", relay.indexUrl().url().toString());
+    variables.put(
+        "NO_PROXY",
+        relay.indexUrl().url().getHost()
+            + ","
+            + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
+    ChildProcess process = createProcess(variables);
+    return new RequestResponseProcessPool.WorkerSpec(
+        process,
+        relay::firstError,
+        () -> {
+          relay.close();
+          store.deleteTempFolder(process.workingDirectory());
+        });
+  }
+
+  private ChildProcess createProcess(Map<String, String> extraVariables) {
+    Path home = store.createTempFolder("rattler");
+    SortedMap<String, String> variables =
+        new TreeMap<>(
+            Map.of("HOME", home.toString(), "TMPDIR", home.toString(), "LC_ALL", "C.UTF-8"));
+    variables.putAll(extraVariables);
+    return new ChildProcess(
+        command.get(),
+        canRunClient(interpreter) ? interpreter.libraryPath().addTo(variables) : variables,
+        home,
+        "",
+        TIMEOUT);
+  }
+
+  private List<String> prepareCommand() {
+    String python = findPython().toString();
+    ExtractionDirectory libraryFolder = new ExtractionDirectory(store.createTempFolder("rattler"));
+    try (java.util.zip.ZipFile zip =
+        new java.util.zip.ZipFile(store.verifiedPath(fetchWheel()).toFile())) {
+      for (var entry : zip.stream().filter(member -> !member.isDirectory()).toList()) {
+        Files.copy(zip.getInputStream(entry), libraryFolder.prepareFile(entry.getName()));
+      }
+    } catch (IOException e) {
+      throw AsamanException.badFile(libraryFolder.path(), "cannot be written", e, "check the disk");
+    }
+    return List.of(
+        python,
+        "-I",
+        "-S",
+        "-c",
+        ClasspathResources.text("engine/toolchain/client.py"),
+        libraryFolder.path().toString(),
+        LinuxTargetPlatform.BUILD_HOST.condaSubdir());
+  }
+
+  /// Returns true if this Python may run py-rattler, the library that unpacks conda packages.
+  ///
+  /// The Python must have a supported version and be installed on the host. An untrusted Python
+  /// from a container image could tamper with the unpacked packages, which many builds share.
+  private static boolean canRunClient(PythonInterpreter interpreter) {
+    return interpreter.context().fingerprint().isEmpty()
+        && interpreter.tags().stream()
+            .anyMatch(tag -> tag.toString().startsWith("cp3" + MIN_PYTHON_MINOR + "-abi3-"));
+  }
+
+  private Path findPython() {
+    if (canRunClient(interpreter)) {
+      return interpreter.binary();
+    }
+    ExecutableSearchPath systemPath =
+        ExecutableSearchPath.of(Map.of("PATH", SystemToolchain.SYSTEM_PATH));
+    return IntStream.range(MIN_PYTHON_MINOR, 30)
+        .boxed()
+        .flatMap(minor -> systemPath.find("python3." + minor).stream())
+        .findFirst()
+        .or(() ->
+            PythonInterpreter.launcher()
+                .filter(launcher ->
+                    canRunClient(PythonInterpreter.probe(launcher.toString(), Map.of()))))
+        .orElseThrow(() ->
+            new AsamanException(
+                new Problem.BadTool(
+                    "py-rattler",
+                    "needs CPython 3."
+                        + MIN_PYTHON_MINOR
+                        + " or newer (not free-threaded) on this machine to fetch toolchains",
+                    "install it with your system's package manager")));
+  }
+}

@@ -1,0 +1,81 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+
+/// The packages in a dependency file that asaman skips, grouped by reason. Each package is a string
+/// such as `idna 3.7`.
+///
+/// @param unselectedGroups the dependency groups that the user did not request; empty if no package
+///   was skipped for that reason
+/// @param uvDefaultGroups the unselected groups that `uv sync` installs by default, such as `dev`
+/// @param localProjects the packages that are skipped because they are local folders
+public record SkippedDependencyReport(
+    List<String> unselectedGroups,
+    List<String> uvDefaultGroups,
+    List<String> byGroup,
+    List<String> byExtra,
+    List<String> byMarker,
+    List<String> localProjects) {
+  public static final SkippedDependencyReport NONE = ofMarkers(List.of());
+
+  static SkippedDependencyReport ofMarkers(List<String> packages) {
+    return new SkippedDependencyReport(List.of(), List.of(), List.of(), List.of(), packages, List.of());
+  }
+
+  /// Returns true if the package was left out because its group or extra was not selected.
+  public boolean isOmittedByGroupOrExtra(Release release) {
+    return byGroup.contains(release.displayName()) || byExtra.contains(release.displayName());
+  }
+
+  /// Returns messages that tell the user which packages were left out, and suggest `--group` or
+  /// `--extra`.
+  public List<String> groupAndExtraNotes(Path file) {
+    List<String> notes = new ArrayList<>();
+    if (!byGroup.isEmpty()) {
+      notes.add(
+          "%s: left out %s in groups (%s)%s; add --group NAME or --all-groups"
+              .formatted(
+                  file,
+                  ProblemFormatter.pluralize(byGroup.size(), "package"),
+                  String.join(", ", unselectedGroups),
+                  uvDefaultGroups.isEmpty()
+                      ? ""
+                      : ", and uv sync installs " + String.join(", ", uvDefaultGroups)));
+    }
+    if (!byExtra.isEmpty()) {
+      notes.add(
+          "%s: left out %s in extras (%s); add --extra NAME or --all-extras"
+              .formatted(
+                  file,
+                  ProblemFormatter.pluralize(byExtra.size(), "package"),
+                  ProblemFormatter.abbreviateList(byExtra, 3)));
+    }
+    return notes;
+  }
+
+  /// Returns messages about everything that a build leaves out: groups, extras and local project
+  /// folders.
+  public List<String> notesForBuild(Path file) {
+    List<String> notes = new ArrayList<>(groupAndExtraNotes(file));
+    if (!localProjects.isEmpty()) {
+      notes.add(
+          "%s: left out your own project folders (%s); your installer builds them, and so does asaman build FOLDER"
+              .formatted(file, ProblemFormatter.abbreviateList(localProjects, 5)));
+    }
+    return notes;
+  }
+
+  static String displayName(RequirementLine line) {
+    return line.target() instanceof RequirementTarget.Named(Requirement requirement)
+        ? requirement.name()
+            + requirement.specifier().pinnedVersion().map(version -> " " + version).orElse("")
+        : line.target().toString();
+  }
+}

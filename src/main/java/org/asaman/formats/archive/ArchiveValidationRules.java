@@ -1,0 +1,67 @@
+package org.asaman.formats.archive;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.formats.problem.AsamanException;
+
+/// The name, validation mode and size limits of the archive being read. Also creates the errors
+/// that reject the archive.
+record ArchiveValidationRules(
+    String archiveName, ArchiveValidationMode validationMode, ArchiveLimits limits) {
+  void rejectIf(boolean condition, String memberName, String message) {
+    if (condition) {
+      throw badArchive(memberName, message);
+    }
+  }
+
+  AsamanException badArchive(String message) {
+    return badArchive("", message);
+  }
+
+  AsamanException badArchive(String memberName, String message) {
+    return AsamanException.badArchive(archiveName, memberName, message);
+  }
+
+  /// Validates a symlink's target, and returns it normalized: `./a//b` becomes `a/b`.
+  ///
+  /// The target must stay inside the archive's top-level folder, such as `demo-1.0/`. `..` is
+  /// allowed only at the start, because the link's parents are always real folders. In `a/../b`,
+  /// `a` could be a symlink to anywhere.
+  ///
+  /// If the archive is a root file system, any well-formed target is returned unchanged. Such
+  /// symlinks are resolved as in a `chroot`, and cannot escape.
+  String validateLinkTarget(String path, String target) {
+    boolean isRootfs = validationMode == ArchiveValidationMode.ROOTFS;
+    rejectIf(
+        target.length() > ArchiveLimits.MAX_PATH_BYTES,
+        path,
+        "is a link with a target that is too long");
+    if (target.startsWith("/") && !isRootfs) {
+      throw badArchive(path, "is a link to the absolute path '" + target + "'");
+    }
+    if (target.isEmpty()
+        || target.chars().anyMatch(Character::isISOControl)
+        || (target.contains("\\") && !isRootfs)) {
+      throw badArchive(path, "is a link with an empty or malformed target");
+    }
+    if (isRootfs) {
+      return target;
+    }
+    long depth = path.chars().filter(c -> c == '/').count();
+    List<String> segments = new ArrayList<>();
+    boolean hasDescended = false;
+    int levelsUp = 0;
+    for (String segment : target.split("/")) {
+      if (segment.isEmpty() || segment.equals(".")) {
+        continue;
+      }
+      boolean isParent = segment.equals("..");
+      if (isParent && (hasDescended || ++levelsUp >= depth)) {
+        throw badArchive(path, "is a link that may leave its tree: '" + target + "'");
+      }
+      hasDescended |= !isParent;
+      segments.add(segment);
+    }
+    return segments.isEmpty() ? "." : String.join("/", segments);
+  }
+}

@@ -1,0 +1,72 @@
+package org.asaman.formats.snapshot;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.formats.problem.ExceptionTranslator;
+
+/// A question about the file system, such as "is this path a folder?" or "which files are in it?".
+/// The next asaman run asks again, and compares the answers to detect changes. No file content is
+/// read.
+public sealed interface FileChangeProbe {
+  Path path();
+
+  /// Runs the query, and returns the current state of each path, such as `missing`.
+  SortedMap<Path, String> execute();
+
+  /// Encodes the query in the format that [#parse] reads.
+  String serialize();
+
+  static FileChangeProbe parse(String text) {
+    String[] fields = text.split("\n", 3);
+    return fields[0].equals("type")
+        ? new FileType(Path.of(fields[2]))
+        : new Listing(Path.of(fields[2]), fields[1]);
+  }
+
+  /// Queries a path's type (missing, folder, executable or other file) and its symlink target.
+  record FileType(Path path) implements FileChangeProbe {
+    @Override
+    public SortedMap<Path, String> execute() {
+      return new TreeMap<>(Map.of(path, describeType()));
+    }
+
+    private String describeType() {
+      if (!Files.exists(path)) {
+        return Files.isSymbolicLink(path) ? "broken link" : "missing";
+      }
+      String type =
+          Files.isDirectory(path) ? "folder " : Files.isExecutable(path) ? "program " : "file ";
+      return type + ExceptionTranslator.tryRead(path::toRealPath).orElse(path);
+    }
+
+    @Override
+    public String serialize() {
+      return "type\n\n" + path;
+    }
+  }
+
+  /// Queries the entries of a folder that match a glob.
+  record Listing(Path path, String glob) implements FileChangeProbe {
+    @Override
+    public SortedMap<Path, String> execute() {
+      SortedMap<Path, String> result = new TreeMap<>();
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(path, glob)) {
+        entries.forEach(entry -> result.put(entry, "listed"));
+      } catch (IOException | DirectoryIteratorException _) {
+        result.put(path, "unreadable");
+      }
+      return result;
+    }
+
+    @Override
+    public String serialize() {
+      return "listing\n" + glob + "\n" + path;
+    }
+  }
+}

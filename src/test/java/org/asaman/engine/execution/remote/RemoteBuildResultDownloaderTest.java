@@ -1,0 +1,193 @@
+package org.asaman.engine.execution.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import build.bazel.remote.execution.v2.Reapi;
+import build.bazel.remote.execution.v2.Reapi.ActionResult;
+import build.bazel.remote.execution.v2.Reapi.OutputDirectory;
+import build.bazel.remote.execution.v2.Reapi.OutputFile;
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
+import org.asaman.formats.digest.Digest;
+import org.asaman.testing.FakeCas;
+import org.asaman.testing.FakeServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests downloading valid, malformed and malicious build results from a remote build server.
+final class RemoteBuildResultDownloaderTest {
+  @TempDir Path folder;
+  private RemoteServerFixture fixture;
+  private FakeServer fakeServer;
+
+  @BeforeEach
+  void setUp() {
+    fixture = new RemoteServerFixture(folder);
+    fakeServer = fixture.fakeServer;
+  }
+
+  @AfterEach
+  void tearDown() {
+    fixture.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"../../x", "/etc/x", "out/../x", "out//x", "out/./x", "", "out/", "out/a\0b"})
+  void rejectsUnsafeOutputPath(String path) throws Exception {
+    Digest wheel = fakeServer.cas.put("other".getBytes(UTF_8));
+    fakeServer.work = _ -> RemoteServerFixture.resultWithFile(path, wheel);
+    assertRejected("an output file that lies nowhere");
+    MerkleTreeDirectory directory =
+        new MerkleTreeDirectory(
+            new TreeMap<>(Map.of(path, new MerkleTreeDirectory.Node.File(wheel))));
+    if (!path.equals("out//x") && !path.startsWith("out/")) {
+      fakeServer.work = _ -> resultWithDirectory(directory.toBytes());
+      assertRejected("an output file that lies nowhere");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "abc", "../../../etc/passwd", "ABCDEF"})
+  void rejectsMalformedDigest(String hash) throws Exception {
+    var invalidDigest = Reapi.Digest.newBuilder().setHash(hash).build();
+    fakeServer.work =
+        _ ->
+            ActionResult.newBuilder()
+                .addOutputFiles(OutputFile.newBuilder().setPath("out/a").setDigest(invalidDigest))
+                .build();
+    assertRejected("a digest that is none");
+    fakeServer.work =
+        _ ->
+            ActionResult.newBuilder()
+                .addOutputDirectories(
+                    OutputDirectory.newBuilder().setPath("out").setTreeDigest(invalidDigest))
+                .build();
+    assertRejected("a digest that is none");
+    fakeServer.work = _ -> ActionResult.newBuilder().setStdoutDigest(invalidDigest).build();
+    assertRejected("a digest that is none");
+  }
+
+  @Test
+  void rejectsMalformedOutputTree() throws Exception {
+    byte[] garbage = {-1, -1, -1, 7};
+    Digest tree = fakeServer.cas.put(garbage);
+    fakeServer.work =
+        _ ->
+            ActionResult.newBuilder()
+                .addOutputDirectories(
+                    OutputDirectory.newBuilder()
+                        .setPath("out")
+                        .setTreeDigest(FakeCas.message(tree)))
+                .build();
+    assertRejected("an output folder that is none: out");
+    fakeServer.work = _ -> resultWithDirectory(garbage);
+    assertRejected("an output folder that is none: out");
+  }
+
+  @Test
+  void rejectsOversizedOutputBeforeDownloading() throws Exception {
+    Digest smallBlob = fakeServer.cas.put("other".getBytes(UTF_8));
+    ActionResult.Builder manyOutputs = ActionResult.newBuilder();
+    for (int i = 0; i < 5000; i++) {
+      manyOutputs.addOutputFiles(
+          OutputFile.newBuilder().setPath("out/" + i).setDigest(FakeCas.message(smallBlob)));
+    }
+    fakeServer.work = _ -> manyOutputs.build();
+    assertRejected("more output than a build may write");
+    for (long size : List.of(5L << 30, Long.MAX_VALUE - 3, Long.MAX_VALUE)) {
+      ActionResult oversizedResult =
+          RemoteServerFixture.resultWithFile("out/a", smallBlob).toBuilder()
+              .addOutputFiles(
+                  RemoteServerFixture.resultWithFile("out/b", new Digest(smallBlob.hash(), size))
+                      .getOutputFiles(0))
+              .build();
+      fakeServer.work = _ -> oversizedResult;
+      assertRejected("more output than a build may write");
+      Digest tree = new Digest(smallBlob.hash(), size);
+      fakeServer.work =
+          _ ->
+              ActionResult.newBuilder()
+                  .addOutputDirectories(
+                      OutputDirectory.newBuilder()
+                          .setPath("out")
+                          .setTreeDigest(FakeCas.message(tree)))
+                  .build();
+      assertRejected("more output than a build may write");
+    }
+    assertThat(fakeServer.count("BatchReadBlobs") + fakeServer.count("Read")).isZero();
+  }
+
+  @Test
+  void readsBothInlineLogsAndLogsStoredAsBlobs() throws Exception {
+    Digest logDigest = fakeServer.cas.put("said\n".getBytes(UTF_8));
+    fakeServer.work =
+        _ ->
+            fixture.wheelResult().toBuilder()
+                .setStdoutDigest(FakeCas.message(logDigest))
+                .setStderrRaw(ByteString.copyFromUtf8("complained\n"))
+                .build();
+    assertThat(fixture.readText(fixture.execute().log())).isEqualTo("said\ncomplained\n");
+    fakeServer.results.clear();
+    fakeServer.work =
+        _ ->
+            fixture.wheelResult().toBuilder()
+                .setStdoutRaw(ByteString.copyFromUtf8("said\n"))
+                .setStderrDigest(FakeCas.message(logDigest))
+                .build();
+    assertThat(fixture.readText(fixture.execute().log())).isEqualTo("said\nsaid\n");
+  }
+
+  @Test
+  void downloadsOnlyTailOfHugeLog() throws Exception {
+    byte[] hugeLog = new byte[(16 << 20) + 1000];
+    java.util.Arrays.fill(hugeLog, (byte) 'x');
+    byte[] tail = "the last words".getBytes(UTF_8);
+    System.arraycopy(tail, 0, hugeLog, hugeLog.length - tail.length, tail.length);
+    Digest digest = fakeServer.cas.put(hugeLog);
+    fakeServer.work =
+        _ -> fixture.wheelResult().toBuilder().setStdoutDigest(FakeCas.message(digest)).build();
+    String log = fixture.readText(fixture.execute().log());
+    assertThat(log).hasSize(16 << 20).endsWith("xthe last words");
+    assertThat(fakeServer.cas.offsets).containsExactly("read 1000");
+  }
+
+  @Test
+  void clampsNegativeOrHugeExecutionDuration() throws Exception {
+    for (long seconds : List.of(-5L, 7L, Long.MAX_VALUE)) {
+      fakeServer.results.clear();
+      ActionResult.Builder result =
+          fixture.wheelResult().toBuilder()
+              .setExecutionMetadata(
+                  Reapi.ExecutedActionMetadata.newBuilder()
+                      .setVirtualExecutionDuration(
+                          com.google.protobuf.Duration.newBuilder().setSeconds(seconds)));
+      fakeServer.work = _ -> result.build();
+      assertThat(fixture.execute().seconds()).isBetween(0L, 31_536_000L);
+    }
+  }
+
+  private ActionResult resultWithDirectory(byte[] directory) {
+    Digest tree = fakeServer.cas.put(RemoteServerFixture.encodeTree(directory));
+    return ActionResult.newBuilder()
+        .addOutputDirectories(
+            OutputDirectory.newBuilder().setPath("out").setTreeDigest(FakeCas.message(tree)))
+        .build();
+  }
+
+  private void assertRejected(String reason) throws Exception {
+    fakeServer.results.clear();
+    assertThat(fixture.expectServerError(() -> fixture.execute()))
+        .contains("answers with " + reason)
+        .doesNotContain("\0");
+  }
+}

@@ -1,0 +1,62 @@
+package org.asaman.engine.execution.sandbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.asaman.engine.host.cache.CacheStore;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SandboxSetupAdvisorTest {
+  @TempDir Path fileSystemRoot;
+
+  @ParameterizedTest
+  @CsvSource({
+    ".dockerenv=, start the container with --security-opt seccomp=unconfined --security-opt apparmor=",
+    "run/.containerenv=, start the container with --security-opt seccomp=unconfined --security-opt unmask=",
+    "proc/sys/kernel/apparmor_restrict_unprivileged_userns=1, run sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0",
+    "proc/sys/kernel/apparmor_restrict_unprivileged_userns=0, allow user namespaces",
+    "proc/sys/kernel/unprivileged_userns_clone=0 .dockerenv=, run sudo sysctl -w kernel.unprivileged_userns_clone=1 on the host and start"
+  })
+  void suggestsFixWhenUserNamespacesAreBlocked(String files, String expectedHint)
+      throws IOException {
+    Files.createSymbolicLink(fileSystemRoot.resolve("usr"), Path.of("/usr"));
+    for (String file : files.split(" ")) {
+      String[] pathAndContent = file.split("=", -1);
+      Files.createDirectories(fileSystemRoot.resolve(pathAndContent[0]).getParent());
+      Files.writeString(fileSystemRoot.resolve(pathAndContent[0]), pathAndContent[1] + "\n");
+    }
+    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix())
+        .startsWith(expectedHint);
+    assertThat(
+            new SandboxSetupAdvisor(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set"))
+                .suggestFix())
+        .endsWith("securityContext");
+    Files.delete(fileSystemRoot.resolve("usr"));
+    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix())
+        .isEqualTo("install util-linux and tar");
+  }
+
+  @Test
+  void requiresRecentBubblewrapOnlyForCustomRootfs() throws IOException {
+    Path outdatedBwrap =
+        Files.writeString(
+            fileSystemRoot.resolve("bwrap"),
+            "#!/bin/sh\n[ $1 = --version ] && echo bubblewrap 0.6.1\n");
+    assertThat(outdatedBwrap.toFile().setExecutable(true, false)).isTrue();
+    try (CacheStore store = CacheStore.open(fileSystemRoot.resolve("store"))) {
+      SandboxPreflightCheck check =
+          new SandboxPreflightCheck(store, Map.of("PATH", fileSystemRoot.toString()));
+      check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ false);
+      assertThatThrownBy(() -> check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ true))
+          .hasMessage(
+              "bubblewrap 0.6.1 is too old; install bubblewrap 0.7 or later: --root needs it");
+    }
+  }
+}
