@@ -150,7 +150,7 @@ public record Sync(
             new CommandLineOptions(
                 request,
                 planner,
-                new Lazy<>(() -> ProjectEnvironment.find(request, planner.context()).place())));
+                new Lazy<>(() -> ProjectEnvironment.find(request, planner.resources()).place())));
     new OutdatedInputCheck(project, UvSettings.of(request.input(), engine.environment()), listener)
         .run();
     SyncPlan plan = SyncPlan.of(project);

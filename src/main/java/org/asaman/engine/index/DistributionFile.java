@@ -37,6 +37,8 @@ public record DistributionFile(
   /// The file name to use if a URL does not end in a valid one.
   private static final String FALLBACK_FILENAME = "file";
 
+  /// Validates the file name.
+  ///
   /// @throws IllegalArgumentException if `filename` is a path or is otherwise invalid
   public DistributionFile {
     if (!isValidFileName(filename)) {

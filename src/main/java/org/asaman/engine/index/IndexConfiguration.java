@@ -128,7 +128,7 @@ public record IndexConfiguration(
         && (!indexSelector.describeRules().isEmpty()
             || indexes.stream().anyMatch(IndexUrl::flat)
             || indexSelector.configuredIndexes().stream()
-                .anyMatch(source -> !source.authPolicy().equals(IndexAuthPolicy.DEFAULT)));
+                .anyMatch(configuredIndex -> !configuredIndex.authPolicy().equals(IndexAuthPolicy.DEFAULT)));
   }
 
   /// Returns true if `uv auth login` has stored credentials for one of the indexes.

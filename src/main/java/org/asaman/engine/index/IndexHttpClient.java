@@ -72,7 +72,7 @@ public final class IndexHttpClient {
   private final UnaryOperator<URI> addToken;
   private final Lazy<HttpConnectionPool> connections;
 
-  /// @param defaultHeaders HTTP headers to send with every request
+  /// Creates a client that sends `defaultHeaders` with its requests.
   public IndexHttpClient(
       IndexConfiguration configuration,
       Map<String, String> environment,
@@ -286,7 +286,8 @@ public final class IndexHttpClient {
   /// Returns true if the whole index denies access, rather than only one project's page.
   ///
   /// Requests the index's root page, and looks for HTTP 401 or 403. If the user has credentials for
-  /// the index, every status except 200 counts as denied.
+  /// the index, every status except 200 counts as denied, because only a readable page proves that
+  /// they work.
   private boolean isWholeIndexForbidden(URI pageUrl) {
     URI rootUrl = credentials.indexUrlFor(pageUrl);
     try {

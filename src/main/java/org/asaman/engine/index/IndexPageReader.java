@@ -312,7 +312,7 @@ record IndexPageReader(
     }
     if (!Urls.fileName(url.get()).equals(name.get())) {
       // pip takes the file name from the entry's "url" field, but uv takes it from the "filename"
-      // field. Reject the entry if the two names differ.
+      // field. Reject the whole page if the two names differ.
       throw new IllegalArgumentException(
           "it lists " + name.get() + " at " + Urls.redact(url.get()));
     }

@@ -27,12 +27,12 @@ public record IndexProxyServer(PackageIndexClient index, CacheStore store) {
       exchange.sendResponseHeaders(200, -1);
       return;
     }
-    Optional<IndexProjectPage> listing = index.findProject(ProjectName.of(segments[0]));
-    if (listing.isEmpty()) {
+    Optional<IndexProjectPage> projectPage = index.findProject(ProjectName.of(segments[0]));
+    if (projectPage.isEmpty()) {
       exchange.sendResponseHeaders(404, -1);
       return;
     }
-    List<DistributionFile> files = listing.get().files();
+    List<DistributionFile> files = projectPage.get().files();
     if (segments.length == 1) {
       byte[] page = renderPage(files);
       exchange.getResponseHeaders().set("Content-Type", "application/vnd.pypi.simple.v1+json");

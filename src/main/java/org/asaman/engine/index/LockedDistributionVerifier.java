@@ -80,8 +80,9 @@ public final class LockedDistributionVerifier {
 
   /// Throws if a pinned wheel or sdist is not among the files that the index lists for its release.
   ///
-  /// The check is impossible if the index is down or lacks the whole release. That is an error if
-  /// `pin.pinFile().strict()` is true, and otherwise a warning.
+  /// If the pin has a download URL, two cases cause only a warning. Either the index is down and
+  /// the pin file is not `strict`, or the whole release is missing and the URL passes
+  /// [#requireSameOriginAsIndex].
   ///
   /// Skips files in an offline bundle, because `asaman bundle` has already checked them.
   public void requireListed(Pin pin) {
@@ -191,7 +192,7 @@ public final class LockedDistributionVerifier {
       return Optional.empty();
     }
     return index.findProjectOnIndex(release.name()).stream()
-        .flatMap(listing -> listing.files().stream())
+        .flatMap(page -> page.files().stream())
         .filter(matches)
         .flatMap(file -> file.uploadTime().stream())
         .min(Comparator.naturalOrder());

@@ -61,7 +61,7 @@ public final class PackageIndexClient {
   private final Map<ProjectName, FilenameVersionFilter> versionFilters = new ConcurrentHashMap<>();
   private final Map<ProjectName, Map<String, String>> conditionalHeaders =
       new ConcurrentHashMap<>();
-  private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectPage>>> listingCache;
+  private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectPage>>> pageCache;
   private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> laterIndexFiles =
       new ConcurrentHashMap<>();
 
@@ -76,8 +76,8 @@ public final class PackageIndexClient {
     this(options, configuration, environment, Backoff.DEFAULT, Optional.empty());
   }
 
-  /// Returns a client that never uses the network. Any file that is not in the cache is reported as
-  /// not found.
+  /// Returns a client that queries no index, and reports an uncached file as not found instead of
+  /// downloading it.
   ///
   /// @param location completes the error message "not found ...", such as `in bundle.tar`
   public static PackageIndexClient offline(String location) {
@@ -113,7 +113,7 @@ public final class PackageIndexClient {
             () -> new IndexHttpClient(this.configuration.get(), environment, backoff, Map.of()));
     this.findLinks = new FindLinksReader(options.findLinks(), httpClient);
     this.noIndex = options.noIndex();
-    this.listingCache = new ConcurrentHashMap<>();
+    this.pageCache = new ConcurrentHashMap<>();
   }
 
   private PackageIndexClient(PackageIndexClient original) {
@@ -123,7 +123,7 @@ public final class PackageIndexClient {
     this.findLinks = new FindLinksReader(List.of(), httpClient);
     this.noIndex = original.noIndex;
     this.downloadListener = original.downloadListener;
-    this.listingCache = original.listingCache;
+    this.pageCache = original.pageCache;
   }
 
   /// Sets the listener for the progress of large downloads, and returns this client.
@@ -160,16 +160,16 @@ public final class PackageIndexClient {
   /// project.
   public Optional<IndexProjectPage> findProject(ProjectName name) {
     List<DistributionFile> files = new ArrayList<>(listFindLinksFiles(name));
-    Optional<IndexProjectPage> listing = findProjectOnIndex(name);
-    listing.ifPresent(indexListing -> files.addAll(indexListing.files()));
-    return files.isEmpty() && listing.isEmpty()
+    Optional<IndexProjectPage> page = findProjectOnIndex(name);
+    page.ifPresent(indexPage -> files.addAll(indexPage.files()));
+    return files.isEmpty() && page.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new IndexProjectPage(
                 name,
-                listing.map(IndexProjectPage::location).orElseGet(this::describeLocations),
+                page.map(IndexProjectPage::location).orElseGet(this::describeLocations),
                 files,
-                listing.flatMap(IndexProjectPage::status)));
+                page.flatMap(IndexProjectPage::status)));
   }
 
   /// Returns a project's files from `--find-links` and from the first index that has the project.
@@ -182,16 +182,16 @@ public final class PackageIndexClient {
   /// releases. If the request fails, this throws and keeps the cached page.
   public Optional<IndexProjectPage> refreshProject(ProjectName name) {
     flatIndexReaders.clear();
-    Lazy<Optional<IndexProjectPage>> freshListing = new Lazy<>(() -> fetchListing(name));
+    Lazy<Optional<IndexProjectPage>> freshPage = new Lazy<>(() -> fetchProjectPage(name));
     if (!noIndex) {
       try {
-        Optional<IndexProjectPage> _ = freshListing.get();
+        Optional<IndexProjectPage> _ = freshPage.get();
       } catch (MachineSetupException e) {
         // When asaman runs as a server, a MachineSetupException (such as expired credentials) shuts
         // it down. Unwrap the exception, so that only this request fails.
         throw e.error();
       }
-      listingCache.put(name, freshListing);
+      pageCache.put(name, freshPage);
       laterIndexFiles.remove(name);
     }
     return findProject(name);
@@ -211,7 +211,7 @@ public final class PackageIndexClient {
   /// any version filter that was set for the project.
   public List<DistributionFile> listFilesUnfiltered(ProjectName name) {
     if (versionFilters.remove(name) != null) {
-      listingCache.remove(name);
+      pageCache.remove(name);
       laterIndexFiles.remove(name);
     }
     return listFilesFromAllIndexes(name);
@@ -233,7 +233,7 @@ public final class PackageIndexClient {
   public boolean isPageUnchanged(ProjectName name, Map<String, String> previousHeaders) {
     Optional<IndexUrl> soleIndex =
         findSoleIndex(name)
-            .filter(_ -> !previousHeaders.isEmpty() && !listingCache.containsKey(name));
+            .filter(_ -> !previousHeaders.isEmpty() && !pageCache.containsKey(name));
     if (soleIndex.isEmpty()) {
       return false;
     }
@@ -241,10 +241,10 @@ public final class PackageIndexClient {
     if (page.filter(IndexPageReader.Listing::notModified).isPresent()) {
       return true;
     }
-    listingCache.putIfAbsent(
+    pageCache.putIfAbsent(
         name,
         new Lazy<>(() ->
-            page.map(listing -> saveHeadersAndCreateListing(soleIndex.get(), name, listing))));
+            page.map(listing -> saveHeadersAndCreatePage(soleIndex.get(), name, listing))));
     return false;
   }
 
@@ -277,7 +277,7 @@ public final class PackageIndexClient {
 
   /// Discards all cached project pages.
   public void clearCache() {
-    listingCache.clear();
+    pageCache.clear();
     flatIndexReaders.clear();
     laterIndexFiles.clear();
   }
@@ -376,13 +376,13 @@ public final class PackageIndexClient {
   /// Finds the current URL of a file pinned in a lock file. Searches `--find-links` first, then the
   /// index. Returns empty if the file is not found or the search fails.
   public Optional<DistributionFile> locateFile(ProjectName project, DistributionFile pinnedFile) {
-    // This search is a fallback after a failed download. Ignore its errors, so that the user sees
-    // the download's error instead.
+    // Ignore errors from this search. If it follows a failed download, the user should see the
+    // download's error instead.
     return ExceptionTranslator.tryFind(() ->
         findMatchingFile(listFindLinksFiles(project), pinnedFile)
             .or(() ->
                 findProjectOnIndex(project)
-                    .flatMap(listing -> findMatchingFile(listing.files(), pinnedFile))));
+                    .flatMap(page -> findMatchingFile(page.files(), pinnedFile))));
   }
 
   /// Finds `pinnedFile` among `files` by hash. Falls back to comparing names, but only for files
@@ -562,7 +562,7 @@ public final class PackageIndexClient {
   public Optional<IndexProjectPage> findProjectOnIndex(ProjectName name) {
     return noIndex
         ? Optional.empty()
-        : listingCache.computeIfAbsent(name, key -> new Lazy<>(() -> fetchListing(key))).get();
+        : pageCache.computeIfAbsent(name, key -> new Lazy<>(() -> fetchProjectPage(key))).get();
   }
 
   /// Lists the indexes and `--find-links` locations as a phrase such as `in URL1, URL2`, without
@@ -584,32 +584,32 @@ public final class PackageIndexClient {
   public List<DistributionFile> listFilesFromAllIndexes(ProjectName name) {
     List<DistributionFile> files = new ArrayList<>(listFiles(name));
     findProjectOnIndex(name)
-        .ifPresent(firstListing ->
+        .ifPresent(firstPage ->
             files.addAll(
                 laterIndexFiles
                     .computeIfAbsent(
-                        name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstListing)))
+                        name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstPage)))
                     .get()));
     return files;
   }
 
-  private List<DistributionFile> fetchFromLaterIndexes(IndexProjectPage firstListing) {
-    return indexesFor(firstListing.name()).stream()
-        .dropWhile(index -> !firstListing.location().equals("in " + index))
+  private List<DistributionFile> fetchFromLaterIndexes(IndexProjectPage firstPage) {
+    return indexesFor(firstPage.name()).stream()
+        .dropWhile(index -> !firstPage.location().equals("in " + index))
         .skip(1)
-        .flatMap(index -> fetchFirstListing(firstListing.name(), List.of(index)).stream())
-        .flatMap(listing -> listing.files().stream())
+        .flatMap(index -> fetchFromFirstIndex(firstPage.name(), List.of(index)).stream())
+        .flatMap(page -> page.files().stream())
         .toList();
   }
 
   /// Fetches a project's file list from the first index that has the project. If the settings
   /// assign the project to several indexes, merges the lists from all of them.
-  private Optional<IndexProjectPage> fetchListing(ProjectName name) {
+  private Optional<IndexProjectPage> fetchProjectPage(ProjectName name) {
     List<IndexUrl> pinnedIndexes = configuration.get().indexSelector().pinnedIndexes(name);
     return pinnedIndexes.size() < 2
-        ? fetchFirstListing(name, indexesFor(name))
+        ? fetchFromFirstIndex(name, indexesFor(name))
         : pinnedIndexes.stream()
-            .flatMap(index -> fetchFirstListing(name, List.of(index)).stream())
+            .flatMap(index -> fetchFromFirstIndex(name, List.of(index)).stream())
             .reduce((first, next) ->
                 new IndexProjectPage(
                     name,
@@ -618,7 +618,7 @@ public final class PackageIndexClient {
                     first.status().or(next::status)));
   }
 
-  private Optional<IndexProjectPage> fetchFirstListing(ProjectName name, List<IndexUrl> indexes) {
+  private Optional<IndexProjectPage> fetchFromFirstIndex(ProjectName name, List<IndexUrl> indexes) {
     for (IndexUrl index : indexes) {
       if (index.flat()) {
         List<DistributionFile> files =
@@ -632,7 +632,7 @@ public final class PackageIndexClient {
       }
       Optional<IndexPageReader.Listing> page = fetchPage(index, name, Map.of());
       if (page.isPresent()) {
-        return Optional.of(saveHeadersAndCreateListing(index, name, page.get()));
+        return Optional.of(saveHeadersAndCreatePage(index, name, page.get()));
       }
     }
     return Optional.empty();
@@ -650,7 +650,7 @@ public final class PackageIndexClient {
             () -> uses403ForMissingProjects(index, name));
   }
 
-  private IndexProjectPage saveHeadersAndCreateListing(
+  private IndexProjectPage saveHeadersAndCreatePage(
       IndexUrl index, ProjectName name, IndexPageReader.Listing listing) {
     conditionalHeaders.put(name, listing.revalidationHeaders());
     return new IndexProjectPage(name, "in " + index, listing.files(), listing.status());

@@ -88,28 +88,28 @@ public final class PipConfiguration {
   ///
   /// @param publicIndex supplies the URL of PyPI, and is called only if needed
   public IndexConfiguration resolve(PackageIndexOptions options, Supplier<IndexUrl> publicIndex) {
-    List<ConfiguredPackageIndex> sources = new ArrayList<>();
+    List<ConfiguredPackageIndex> configuredIndexes = new ArrayList<>();
     if (!options.noIndex()) {
-      for (ConfiguredPackageIndex source :
+      for (ConfiguredPackageIndex configuredIndex :
           options.configuredIndexes().isEmpty()
               ? List.of(ConfiguredPackageIndex.FALLBACK)
               : options.configuredIndexes()) {
-        if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
-          defaultIndexes(options, publicIndex).forEach(index -> sources.add(source.withUrl(index)));
-        } else if (source.role() == ConfiguredPackageIndex.Role.MAIN
+        if (configuredIndex.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
+          defaultIndexes(options, publicIndex).forEach(index -> configuredIndexes.add(configuredIndex.withUrl(index)));
+        } else if (configuredIndex.role() == ConfiguredPackageIndex.Role.MAIN
             && options.index().isPresent()) {
-          sources.add(source.credentialsOnly().withPinnedPackages(source.pinnedPackages()));
+          configuredIndexes.add(configuredIndex.credentialsOnly().withPinnedPackages(configuredIndex.pinnedPackages()));
         } else {
-          sources.add(source);
+          configuredIndexes.add(configuredIndex);
         }
       }
     }
-    PackageIndexSelector indexSelector = new PackageIndexSelector(sources);
+    PackageIndexSelector indexSelector = new PackageIndexSelector(configuredIndexes);
     IndexConfiguration configuration = toIndexConfiguration(List.of()).withOptions(options);
     List<IndexUrl> generalIndexes =
         new ArrayList<>(
             indexSelector.indexesMatching(
-                source -> source.role() != ConfiguredPackageIndex.Role.EXPLICIT));
+                configuredIndex -> configuredIndex.role() != ConfiguredPackageIndex.Role.EXPLICIT));
     generalIndexes.addAll(configuration.indexes());
     boolean isKeyringDisabled = settings.value("keyring-provider").equals(Optional.of("disabled"));
     return configuration.withRouting(

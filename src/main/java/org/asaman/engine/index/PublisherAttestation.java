@@ -60,8 +60,8 @@ public record PublisherAttestation(
 
   /// Returns true if `file` is the only file that an attestation covers.
   ///
-  /// The file is identified by its SHA-256. Its name is used only if the index lists no hash,
-  /// because an uploader could misspell the name to make asaman overlook the attestation.
+  /// Compares SHA-256 hashes, because an uploader could change the spelling of a file name to make
+  /// asaman overlook the attestation. Falls back to the name only if the index lists no SHA-256.
   ///
   /// @param statement the attestation's JSON payload, in Base64
   private static boolean hasSubject(String statement, DistributionFile file) {

@@ -46,7 +46,8 @@ public record SdistCandidate(ProjectName project, Version version, DistributionF
   }
 
   /// Returns the sdist's file name with a normalized project name and version, such as
-  /// `foo_bar-1.0.tar.gz` for `Foo.Bar-v1.0.tar.gz`.
+  /// `foo_bar-1.0.tar.gz` for `Foo.Bar-v1.0.tar.gz`. Only the suffix is copied from the name on the
+  /// index.
   public String normalizedFileName() {
     return project.value().replace('-', '_')
         + "-"

@@ -46,15 +46,15 @@ public record SdistFinder(PackageIndexClient index) {
     if (!findLinksMatches.isEmpty()) {
       return findLinksMatches;
     }
-    IndexProjectPage listing = requireProject(project);
-    List<SdistCandidate> sdists = findSdists(listing.files(), project, version);
+    IndexProjectPage page = requireProject(project);
+    List<SdistCandidate> sdists = findSdists(page.files(), project, version);
     List<SdistCandidate> hashMatches = filterByHash(sdists, hashes);
     List<SdistCandidate> candidates =
         hashMatches.isEmpty()
             ? sdists.stream().filter(sdist -> sdist.file().mayHaveAnyHash(hashes)).toList()
             : hashMatches;
     if (candidates.isEmpty()) {
-      throw new AsamanException(explainMissingPin(listing, version, sdists, hashes));
+      throw new AsamanException(explainMissingPin(page, version, sdists, hashes));
     }
     return candidates;
   }
@@ -68,11 +68,11 @@ public record SdistFinder(PackageIndexClient index) {
       PrereleaseMode prereleases,
       Version python,
       List<Hash> hashes) {
-    IndexProjectPage listing = requireProject(project);
+    IndexProjectPage page = requireProject(project);
     List<SdistCandidate> candidates =
-        compatibleSdists(listing, python, file -> file.mayHaveAnyHash(hashes));
+        compatibleSdists(page, python, file -> file.mayHaveAnyHash(hashes));
     return pickBest(candidates, specifier, prereleases)
-        .orElseThrow(() -> new AsamanException(explainNoMatch(listing, specifier, candidates)));
+        .orElseThrow(() -> new AsamanException(explainNoMatch(page, specifier, candidates)));
   }
 
   /// Like [#selectBest], but ignores files uploaded at or after `cutoff`, and returns empty if
@@ -81,20 +81,20 @@ public record SdistFinder(PackageIndexClient index) {
       ProjectName project, VersionSpecifierSet specifier, Version python, Instant cutoff) {
     return index
         .findProject(project)
-        .flatMap(listing ->
+        .flatMap(page ->
             pickBest(
                 compatibleSdists(
-                    listing, python, file -> file.uploadTime().map(cutoff::isAfter).orElse(true)),
+                    page, python, file -> file.uploadTime().map(cutoff::isAfter).orElse(true)),
                 specifier,
                 PrereleaseMode.IF_NEEDED));
   }
 
   private static List<SdistCandidate> compatibleSdists(
-      IndexProjectPage listing, Version python, Predicate<DistributionFile> filter) {
-    return listing.files().stream()
+      IndexProjectPage page, Version python, Predicate<DistributionFile> filter) {
+    return page.files().stream()
         .filter(file -> file.yanked().isEmpty() && file.supportsPython(python))
         .filter(filter)
-        .flatMap(file -> SdistCandidate.of(file, listing.name()).stream())
+        .flatMap(file -> SdistCandidate.of(file, page.name()).stream())
         .sorted(BEST_FIRST)
         .toList();
   }
@@ -195,23 +195,23 @@ public record SdistFinder(PackageIndexClient index) {
   /// Returns an error that explains why no sdist was found for a pinned version. Either the version
   /// does not exist, or it has only wheels, or the hashes do not match.
   private static Problem explainMissingPin(
-      IndexProjectPage listing,
+      IndexProjectPage page,
       Version version,
       List<SdistCandidate> sdists,
       List<Hash> allowedHashes) {
-    String subject = listing.name().value() + " " + version;
+    String subject = page.name().value() + " " + version;
     List<DistributionFile> wheels =
-        listing.files().stream()
+        page.files().stream()
             .filter(DistributionFile::isWheel)
-            .filter(wheel -> wheel.version(listing.name()).filter(version::equals).isPresent())
+            .filter(wheel -> wheel.version(page.name()).filter(version::equals).isPresent())
             .toList();
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
-          ? new Problem.NotFound(subject, listing.location(), "check the version")
+          ? new Problem.NotFound(subject, page.location(), "check the version")
           : Problem.NotFound.missingSdist(
               subject,
-              listing.location(),
-              "it has only wheels; " + onlyBinaryHint(listing.name().value()));
+              page.location(),
+              "it has only wheels; " + onlyBinaryHint(page.name().value()));
     }
     List<String> allowedWheels =
         wheels.stream()
@@ -226,28 +226,28 @@ public record SdistFinder(PackageIndexClient index) {
             String.join(", ", bestSdist.hashes().stream().map(Hash::toString).toList()))
         : Problem.NotFound.missingSdist(
             subject + " with a listed hash",
-            listing.location(),
+            page.location(),
             "only wheels are listed ("
                 + joinTruncated(allowedWheels.stream())
                 + "); list the hash of "
                 + bestSdist.filename()
                 + " too, or "
-                + onlyBinaryHint(listing.name().value()));
+                + onlyBinaryHint(page.name().value()));
   }
 
   private static Problem explainNoMatch(
-      IndexProjectPage listing, VersionSpecifierSet specifier, List<SdistCandidate> candidates) {
+      IndexProjectPage page, VersionSpecifierSet specifier, List<SdistCandidate> candidates) {
     Stream<Version> versions =
         candidates.stream()
             .map(SdistCandidate::version)
             .distinct()
             .sorted(Comparator.reverseOrder());
     return new Problem.NotFound(
-        "a source distribution of " + (listing.name().value() + " " + specifier).strip(),
-        listing.location(),
+        "a source distribution of " + (page.name().value() + " " + specifier).strip(),
+        page.location(),
         candidates.isEmpty()
             ? "there is none that this interpreter may use; if it has wheels, "
-                + onlyBinaryHint(listing.name().value())
+                + onlyBinaryHint(page.name().value())
             : "there are " + joinTruncated(versions),
         /* isMissingSdist= */ true);
   }

@@ -91,6 +91,8 @@ public final class WheelhouseClient {
     REQUEST_FAILED
   }
 
+  /// Creates a client that loads its network settings on first use.
+  ///
   /// @param baseUrl the URL of the wheelhouse. A query such as `?token=...` is also added to
   ///   requests for the files under it
   /// @param networkSettings supplies the user's credentials, proxy, certificates, timeout and

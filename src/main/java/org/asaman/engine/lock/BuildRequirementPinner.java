@@ -54,7 +54,7 @@ public final class BuildRequirementPinner {
   private final BuildToolPrefetcher prefetcher;
   private final LockEntryFactory entryFactory;
   private final PinnedBuildInputsFile pinFile;
-  private final Optional<CondaPackageUpgradeFilter> upgradeScope;
+  private final Optional<CondaPackageUpgradeFilter> upgradeFilter;
   private final ProgressListener listener;
 
   public BuildRequirementPinner(
@@ -64,7 +64,7 @@ public final class BuildRequirementPinner {
       LockUpdatePlan plan,
       ProgressListener listener) {
     this.pinFile = plan.file();
-    this.upgradeScope = plan.upgradeScope();
+    this.upgradeFilter = plan.upgradeScope();
     this.builder = builder;
     this.prefetcher = prefetcher;
     this.entryFactory = entryFactory;
@@ -130,8 +130,8 @@ public final class BuildRequirementPinner {
   }
 
   private Optional<CondaPinUpgrader> createUpgrader(LockedPackage entry, SourcePackage source) {
-    return upgradeScope.flatMap(
-        scope -> builder.system().pinUpgrader(scope, entry, source, listener));
+    return upgradeFilter.flatMap(
+        filter -> builder.system().pinUpgrader(filter, entry, source, listener));
   }
 
   private final class PinningSteps implements PackageBuildPipeline.Steps {
@@ -236,7 +236,7 @@ public final class BuildRequirementPinner {
     }
 
     @Override
-    public boolean needsErrorLocation(int task) {
+    public boolean needsErrorContext(int task) {
       return builds.buildPlan().packages().isEmpty();
     }
 

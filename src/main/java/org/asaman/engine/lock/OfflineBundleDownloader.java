@@ -49,7 +49,7 @@ public final class OfflineBundleDownloader {
   private final PackageSourcePreparer sourcePreparer;
   private final BuildToolSelector toolSelector;
   private final PublishedWheelDownloader wheelDownloader;
-  private final AuditwheelDownloader repairTools;
+  private final AuditwheelDownloader auditwheelDownloader;
   private final RustCrateProvider crateProvider;
   private final ProgressListener listener;
 
@@ -58,14 +58,14 @@ public final class OfflineBundleDownloader {
       PackageSourcePreparer sourcePreparer,
       BuildToolSelector toolSelector,
       PublishedWheelDownloader wheelDownloader,
-      AuditwheelDownloader repairTools,
+      AuditwheelDownloader auditwheelDownloader,
       RustCrateProvider crateProvider,
       ProgressListener listener) {
     this.plan = plan;
     this.sourcePreparer = sourcePreparer;
     this.toolSelector = toolSelector;
     this.wheelDownloader = wheelDownloader;
-    this.repairTools = repairTools;
+    this.auditwheelDownloader = auditwheelDownloader;
     this.crateProvider = crateProvider;
     this.listener = listener;
   }
@@ -76,7 +76,7 @@ public final class OfflineBundleDownloader {
     List<PackageBuildPlan> requestedPackages = plan.packages();
     List<WheelDownloadPlan> publishedWheels = plan.publishedWheels();
     BuildSettings settings = plan.request().settings();
-    PinnedVersionsOrigin.Locked pinSource = requestedPackages.getFirst().lockedPins().orElseThrow();
+    PinnedVersionsOrigin.Locked lockedPins = requestedPackages.getFirst().lockedPins().orElseThrow();
 
     List<PackageBuildPlan> packages = new ArrayList<>(requestedPackages);
     Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
@@ -96,7 +96,7 @@ public final class OfflineBundleDownloader {
     for (WheelDownloadPlan wheel : publishedWheels) {
       if (wheel.lockedWheel().isEmpty()) {
         throw AsamanException.staleLock(
-            pinSource.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
+            lockedPins.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
       }
     }
     wheelDownloader
@@ -115,7 +115,7 @@ public final class OfflineBundleDownloader {
     packages.removeIf(packagePlan -> lockEntry(packagePlan).crates().crates().isEmpty());
     ValueOrProblem.throwIfAnyFailed(
         ParallelTasks.map(
-            settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinSource.pinFile()))
+            settings.jobs(), packages, packagePlan -> addCrates(packagePlan, lockedPins.pinFile()))
             .stream());
     return files;
   }
@@ -131,7 +131,7 @@ public final class OfflineBundleDownloader {
                 .condaFiles(pins)
                 .forEach((digest, name) -> add("toolchain", name, digest)));
     if (plan.system().bundlesLibraries()) {
-      repairTools.fetchWheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
+      auditwheelDownloader.fetchWheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
     }
   }
 

@@ -52,16 +52,16 @@ public record ProjectLocker(
   /// Returns the project's build lock, reusing the existing pins if they are still valid.
   public BuildLock lock(LocalProjectBuildPlan plan) throws InterruptedException {
     Optional<BuildLock> oldLock = plan.lock();
-    ProjectSdistBuilder.ProjectSnapshot folder = sdistBuilder.readProject(plan.folder());
+    ProjectSdistBuilder.ProjectSnapshot snapshot = sdistBuilder.readProject(plan.folder());
     ExcludeNewerCutoff cutoff =
         sdistBuilder.settings().cutoff().orElse(ExcludeNewerCutoff.today(Instant.now()));
-    if (oldLock.isPresent() && isLockValid(plan, folder, cutoff)) {
+    if (oldLock.isPresent() && isLockValid(plan, snapshot, cutoff)) {
       return oldLock.get().withToolchain(target.toolchain());
     }
     BackendRequirements requirements =
         queryBackend(
             sdistBuilder.build(
-                LocalProjectBuildPlan.unlocked(plan.folder(), plan.installer()), folder, cutoff));
+                LocalProjectBuildPlan.unlocked(plan.folder(), plan.installer()), snapshot, cutoff));
 
     List<String> requires = LockedBuildTools.sdistAndWheelRequirements(requirements.sdist());
     ResolvedBuildRequirements tools =
@@ -108,7 +108,7 @@ public record ProjectLocker(
 
   private boolean isLockValid(
       LocalProjectBuildPlan plan,
-      ProjectSdistBuilder.ProjectSnapshot folder,
+      ProjectSdistBuilder.ProjectSnapshot snapshot,
       ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
@@ -120,7 +120,7 @@ public record ProjectLocker(
       return false;
     }
     try {
-      BackendRequirements _ = queryBackend(sdistBuilder.build(plan, folder, cutoff));
+      BackendRequirements _ = queryBackend(sdistBuilder.build(plan, snapshot, cutoff));
       return true;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.StaleLock || e.problem() instanceof Problem.InvalidPin) {

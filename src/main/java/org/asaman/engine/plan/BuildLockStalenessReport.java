@@ -55,8 +55,8 @@ public record BuildLockStalenessReport(
   public enum Reason {
     /// The build lock is missing or cannot be read.
     UNREADABLE,
-    /// The user has selected different Python versions, platforms, groups or extras since the build
-    /// lock was created.
+    /// The user has selected different Python versions, platforms, build rules, groups or extras
+    /// since the build lock was created.
     LOCK_OPTIONS,
     PYTHON,
     TOOLCHAIN,
@@ -101,7 +101,7 @@ public record BuildLockStalenessReport(
       LockedInterpreter python,
       RequirementsForInterpreter input,
       BuildRequest request) {
-    BuildLockStalenessReport freshness =
+    BuildLockStalenessReport report =
         comparePythonAndToolchain(
             multiTargetLock.bestMatch(python.target()), python, request.settings());
     LockOptions lockOptions = LockOptions.of(multiTargetLock);
@@ -117,33 +117,33 @@ public record BuildLockStalenessReport(
                     && (!lockOptions.hermetic()
                         || lockOptions.targets().equals(multiTargetLock.targets()))))
         .ifPresent(configuredOptions ->
-            freshness.addDifference(
+            report.addDifference(
                 Reason.LOCK_OPTIONS,
                 "it is for " + lockOptions + "; you chose " + configuredOptions));
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
-      freshness.compareConfiguredToolchain(input.config());
+      report.compareConfiguredToolchain(input.config());
     }
-    freshness.compareRequirements(input, request.packages(), python.target());
-    freshness.entries.forEach((line, entry) ->
-        freshness.compareEntry(entry, Optional.of(line), input, request.settings()));
-    freshness.lock.packages().values().stream()
+    report.compareRequirements(input, request.packages(), python.target());
+    report.entries.forEach((line, entry) ->
+        report.compareEntry(entry, Optional.of(line), input, request.settings()));
+    report.lock.packages().values().stream()
         .filter(entry -> !entry.requested())
-        .forEach(tool -> freshness.compareEntry(tool, Optional.empty(), input, request.settings()));
-    return freshness;
+        .forEach(tool -> report.compareEntry(tool, Optional.empty(), input, request.settings()));
+    return report;
   }
 
   /// Compares the build lock of a local project with the current Python and settings.
   public static BuildLockStalenessReport of(
       LocalProjectBuildPlan project, PythonInterpreter python, BuildSettings settings) {
-    BuildLockStalenessReport freshness =
+    BuildLockStalenessReport report =
         comparePythonAndToolchain(
             project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
-    freshness.compareBuildTools(
-        freshness.lock.projectEntry(),
+    report.compareBuildTools(
+        report.lock.projectEntry(),
         project.installer(),
         project.currentInstallerSettings(),
         settings);
-    return freshness;
+    return report;
   }
 
   public boolean has(Reason reason) {
@@ -181,20 +181,21 @@ public record BuildLockStalenessReport(
 
   private static BuildLockStalenessReport comparePythonAndToolchain(
       BuildLock lock, LockedInterpreter python, BuildSettings settings) {
-    BuildLockStalenessReport freshness =
+    BuildLockStalenessReport report =
         new BuildLockStalenessReport(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     if (!lock.isFor(python)) {
-      freshness.addDifference(
+      report.addDifference(
           Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
     }
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
-      freshness.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
+      report.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
     }
-    return freshness;
+    return report;
   }
 
-  /// Marks the build lock as outdated if its compilers differ from the `toolchain` setting in the
-  /// project's configuration.
+  /// Marks the build lock as outdated if its compilers differ from the project's `toolchain`
+  /// setting. This enforces the setting in commands that have no `--toolchain` option, such as
+  /// `asaman verify wheels`.
   private void compareConfiguredToolchain(ProjectConfig config) {
     Optional<ToolchainSpec> configuredSpec =
         ExceptionTranslator.parse(

@@ -67,10 +67,11 @@ public record BuildPlan(
     return system.python();
   }
 
-  /// Returns the exact Python versions that the user's settings allow for this plan. For Python
-  /// 3.13, these are the newest 3.13.x and every 3.13.x in the `python` setting.
+  /// Returns the exact Python versions that the user's settings stand for. For Python 3.13, these
+  /// are the newest patch release (written `3.13.99`), which a new build lock gets, and every
+  /// 3.13.x in the `python` setting.
   ///
-  /// Only `asaman sync` in hermetic mode restricts the exact version. Otherwise the list is empty.
+  /// The list is empty unless the project's sync settings are hermetic.
   public List<String> configuredPythonVersions() {
     String minor = python().name().minor();
     return request

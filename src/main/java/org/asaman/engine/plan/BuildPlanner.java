@@ -49,18 +49,18 @@ import org.asaman.formats.requirements.RequirementsFile;
 /// Turns a [BuildRequest] into build plans. Chooses the Python and compilers, evaluates the
 /// requirements' markers, and looks up each package's build tools in the build lock.
 public record BuildPlanner(
-    SharedBuildResources context,
+    SharedBuildResources resources,
     ParsedProjectFileCache inputFiles,
     TargetSystemFactory systemFactory,
     ProgressListener listener) {
   public BuildPlanner(
-      SharedBuildResources context,
+      SharedBuildResources resources,
       GroupAndExtraSelection selection,
       ProgressListener listener) {
     this(
-        context,
-        new ParsedProjectFileCache(context.environment(), selection),
-        new TargetSystemFactory(context, listener),
+        resources,
+        new ParsedProjectFileCache(resources.environment(), selection),
+        new TargetSystemFactory(resources, listener),
         listener);
   }
 
@@ -75,7 +75,7 @@ public record BuildPlanner(
   /// build is needed, [#completeDraft] adds the pinned versions.
   public List<BuildPlan> createDrafts(BuildRequest request) {
     List<ToolchainRequest> hermeticToolchains =
-        toolchainPlanner(request).selectHermetic(inputFiles.loadBundle(request, context.store()));
+        toolchainPlanner(request).selectHermetic(inputFiles.loadBundle(request, resources.store()));
     List<TargetSystem> targetSystems =
         hermeticToolchains.isEmpty()
             ? systemFactory.openUnpinned(request)
@@ -112,7 +112,7 @@ public record BuildPlanner(
     if (plan.isEmpty()) {
       return plan;
     }
-    Optional<BuildLock> bundleLock = inputFiles.loadBundle(request, context.store());
+    Optional<BuildLock> bundleLock = inputFiles.loadBundle(request, resources.store());
     List<PackageBuildPlan> packages = new ArrayList<>();
     List<WheelDownloadPlan> publishedWheels = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
@@ -176,9 +176,9 @@ public record BuildPlanner(
         plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
-  /// Creates the plan for `asaman sync` on one Python version and platform. The plan builds
-  /// `packages` and downloads `publishedWheels`. It uses the Python and compilers that the build
-  /// lock pins, if any.
+  /// Creates the plan for `asaman sync` or `asaman verify wheels` on one Python version and
+  /// platform. The plan builds `packages` and downloads `publishedWheels`. It uses the Python and
+  /// compilers that the build lock pins, if any.
   public BuildPlan planSync(
       BuildRequest request,
       RequirementsForInterpreter input,
@@ -267,7 +267,7 @@ public record BuildPlanner(
       Function<TargetSystem, BuildPlan> planFactory) {
     List<TargetSystem> targetSystems =
         systemFactory.findVerificationPythons(request, pythonScope).stream()
-            .map(python -> TargetSystem.of(python, context, request.sandbox()))
+            .map(python -> TargetSystem.of(python, resources, request.sandbox()))
             .toList();
     return targetSystems.stream()
         .map(planFactory.apply(targetSystems.getFirst())::withSystem)
@@ -383,7 +383,7 @@ public record BuildPlanner(
   public PackageIndexClients indexClients(
       BuildRequest request, List<RequirementsForInterpreter> inputs) {
     return PackageIndexClients.of(
-        createBasePlan(request, systemFactory.openHost(request), inputs), context, listener);
+        createBasePlan(request, systemFactory.openHost(request), inputs), resources, listener);
   }
 
   /// Returns the package index clients for a hermetic build. Can be called before the build's
@@ -494,7 +494,7 @@ public record BuildPlanner(
             .index()
             .forSdists(
                 requirementsFiles,
-                ConfiguredIndexCollector.collect(request, lines, context, markers));
+                ConfiguredIndexCollector.collect(request, lines, resources, markers));
     return request
         .packages()
         .syncSettings()
@@ -507,7 +507,7 @@ public record BuildPlanner(
   private PackageManagerBuildConfig readInstallerConfig(BuildPlan plan, Path folder) {
     PackageManagerBuildConfig installer =
         InstallerConfigReader.readForProject(
-            folder, context.environment(), plan.python().markers());
+            folder, resources.environment(), plan.python().markers());
     installer.warnings().forEach(listener::warn);
     return installer;
   }

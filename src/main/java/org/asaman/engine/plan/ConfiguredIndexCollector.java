@@ -27,13 +27,13 @@ final class ConfiguredIndexCollector {
   static List<ConfiguredPackageIndex> collect(
       BuildRequest request,
       List<RequirementLine> lines,
-      SharedBuildResources context,
+      SharedBuildResources resources,
       Map<String, String> markers) {
     if (request.index().noIndex() || request.bundle().isPresent()) {
       return List.of();
     }
     DefaultIndexUrlSupplier defaultIndex =
-        new DefaultIndexUrlSupplier(context.uv(), context.hostFileCache());
+        new DefaultIndexUrlSupplier(resources.uv(), resources.fileCache());
     List<Path> files = new ArrayList<>();
     request.requirements().stream()
         .map(DependencyFileReader::withStandardLockName)
@@ -46,7 +46,7 @@ final class ConfiguredIndexCollector {
         files.stream()
             .flatMap(file ->
                 PackageManagerSettings.readIndexes(
-                    file, context.environment(), markers, defaultIndex)
+                    file, resources.environment(), markers, defaultIndex)
                     .stream())
             .map(configuredIndex ->
                 isThisServer(configuredIndex, request.index().servePort())

@@ -73,9 +73,9 @@ record LocalProjectBuildPlanner(
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);
       lock.pythonMismatchWarning(python).ifPresent(message -> listener.warn(file + " " + message));
-      BuildLockStalenessReport freshness = BuildLockStalenessReport.of(plan, python, settings);
-      freshness.requireUsable(lockFile.file());
-      freshness.warnings(file).forEach(listener::warn);
+      BuildLockStalenessReport staleness = BuildLockStalenessReport.of(plan, python, settings);
+      staleness.requireUsable(lockFile.file());
+      staleness.warnings(file).forEach(listener::warn);
     } else if (lockRequiredBy.isPresent() || lock.toolchain().isPresent()) {
       throw AsamanException.staleLock(lockFile.file(), "it is for " + lock.interpreter());
     } else {

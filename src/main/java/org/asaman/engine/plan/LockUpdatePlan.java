@@ -33,7 +33,8 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param fromSource true if build tools are built from source
 /// @param lockedPackages the user's dependencies whose build tools are already locked
 /// @param retainedEntries the entries to keep from the old build lock
-/// @param upgradeScope selects the conda packages to upgrade; empty without `--hermetic`
+/// @param upgradeScope selects the conda packages to upgrade; empty unless a hermetic lock is being
+///   upgraded
 public record LockUpdatePlan(
     BuildPlan unlockedPlan,
     PinnedBuildInputsFile file,
@@ -107,17 +108,17 @@ public record LockUpdatePlan(
       LockUpdateOptions updateOptions,
       boolean fromSource) {
     RequirementsForInterpreter input = plan.inputs().getFirst();
-    Optional<BuildLockStalenessReport> freshness =
+    Optional<BuildLockStalenessReport> staleness =
         (updateOptions.upgradeAll()
                 ? Optional.<MultiTargetBuildLock>empty()
                 : lockFile.contentForUpdate().get())
             .map(lock ->
                 BuildLockStalenessReport.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
-    Optional<BuildLock> oldLock = freshness.map(BuildLockStalenessReport::lock);
-    Optional<BuildLockStalenessReport> freshnessIfReusable =
-        freshness.filter(lockFreshness ->
-            !lockFreshness.has(BuildLockStalenessReport.Reason.PYTHON)
-                && lockFreshness.lock().isValidWithToolchain(plan.system().toolchain()));
+    Optional<BuildLock> oldLock = staleness.map(BuildLockStalenessReport::lock);
+    Optional<BuildLockStalenessReport> stalenessIfReusable =
+        staleness.filter(report ->
+            !report.has(BuildLockStalenessReport.Reason.PYTHON)
+                && report.lock().isValidWithToolchain(plan.system().toolchain()));
     ProjectConfig config =
         oldLock
             .map(input::configWithBinariesOf)
@@ -128,8 +129,8 @@ public record LockUpdatePlan(
     // has no known version until it is built, so packages that need such a tool are always locked
     // again.
     SortedMap<Release, LockedPackage> retainedEntries = new TreeMap<>();
-    freshnessIfReusable.stream()
-        .flatMap(lockFreshness -> lockFreshness.upToDateEntries().stream())
+    stalenessIfReusable.stream()
+        .flatMap(report -> report.upToDateEntries().stream())
         .filter(entry -> !entry.isOrNeedsAnyOf(updateOptions.upgrades()))
         .filter(entry ->
             entry.buildRequirements().stream()
@@ -142,8 +143,8 @@ public record LockUpdatePlan(
     List<WheelDownloadPlan> publishedWheels = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> oldEntry =
-          freshnessIfReusable
-              .map(lockFreshness -> lockFreshness.entries().get(line))
+          stalenessIfReusable
+              .map(report -> report.entries().get(line))
               .map(entry -> retainedEntries.get(entry.release()));
       if (input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
         boolean isUpgraded = updateOptions.upgrades().contains(line.project().orElseThrow());
@@ -152,8 +153,8 @@ public record LockUpdatePlan(
                 line,
                 isUpgraded
                     ? Optional.empty()
-                    : freshnessIfReusable.map(
-                        lockFreshness -> lockFreshness.publishedWheels().get(line)),
+                    : stalenessIfReusable.map(
+                        report -> report.publishedWheels().get(line)),
                 Optional.of(lockFile.file())));
       } else {
         Optional<PinnedVersionsOrigin.Locked> pins =

@@ -23,37 +23,37 @@ public record PackageIndexClients(
     Lazy<IndexConfiguration> configuration,
     UvRunner uv) {
   public static PackageIndexClients of(
-      BuildPlan plan, SharedBuildResources context, ProgressListener listener) {
-    return of(plan, hostPython(plan), context, listener);
+      BuildPlan plan, SharedBuildResources resources, ProgressListener listener) {
+    return of(plan, hostPython(plan), resources, listener);
   }
 
   /// Returns the Python installation whose `pip.conf` should be read. Returns empty if the build's
-  /// Python is inside a container image.
+  /// Python belongs to a container image or a hermetic build, rather than to this machine.
   static Optional<PythonInterpreter> hostPython(BuildPlan plan) {
-    return Optional.of(plan.python()).filter(python -> python.context().isHost());
+    return Optional.of(plan.python()).filter(python -> python.programRunner().isHost());
   }
 
   static PackageIndexClients of(
       BuildPlan plan,
       Optional<PythonInterpreter> python,
-      SharedBuildResources context,
+      SharedBuildResources resources,
       ProgressListener listener) {
     Function<PackageIndexOptions, PackageIndexClients> clientFactory =
         options -> {
           Lazy<IndexConfiguration> configuration =
-              new Lazy<>(() -> readConfiguration(python, options, context, listener));
+              new Lazy<>(() -> readConfiguration(python, options, resources, listener));
           PackageIndexClient index =
               plan.request()
                   .offlineSource()
                   .map(PackageIndexClient::offline)
                   .orElseGet(() ->
-                      new PackageIndexClient(options, configuration, context.environment())
+                      new PackageIndexClient(options, configuration, resources.environment())
                           .reportingTo(listener));
           return new PackageIndexClients(
               index,
               index,
               configuration,
-              UvRunner.of(context.uv(), context.store(), configuration, context.environment()));
+              UvRunner.of(resources.uv(), resources.store(), configuration, resources.environment()));
         };
     PackageIndexOptions toolIndexOptions =
         plan.request().index().forBuildRequirements(plan.indexOptions());
@@ -72,11 +72,11 @@ public record PackageIndexClients(
   private static IndexConfiguration readConfiguration(
       Optional<PythonInterpreter> python,
       PackageIndexOptions options,
-      SharedBuildResources context,
+      SharedBuildResources resources,
       ProgressListener listener) {
     IndexConfiguration configuration =
-        PipConfiguration.of(python, context.environment(), context.hostFileCache())
-            .resolve(options, new DefaultIndexUrlSupplier(context.uv(), context.hostFileCache()));
+        PipConfiguration.of(python, resources.environment(), resources.fileCache())
+            .resolve(options, new DefaultIndexUrlSupplier(resources.uv(), resources.fileCache()));
     configuration.ignoredSettingNotes().forEach(listener::note);
     return configuration;
   }

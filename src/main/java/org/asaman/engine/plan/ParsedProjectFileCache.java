@@ -59,8 +59,8 @@ public final class ParsedProjectFileCache {
   /// A build lock that is parsed on first use. The file may be missing or corrupt.
   ///
   /// @param content supplies the parsed file, and throws if it is corrupt
-  /// @param contentForUpdate supplies the parsed file even if it has Git merge conflicts. Broken
-  ///   entries are left out, so that they get locked again
+  /// @param contentForUpdate supplies the parsed file even if it has Git merge conflicts.
+  ///   Conflicting entries are left out, so that they get locked again
   public record LazyLock(
       PinnedBuildInputsFile file,
       Supplier<BuildLockHeader> header,
@@ -72,8 +72,8 @@ public final class ParsedProjectFileCache {
       return header.get().hermeticSpecs();
     }
 
-    /// Returns the parsed build lock, or empty if its file is missing or corrupt. This hides parse
-    /// errors, so use it only if the file is about to be overwritten anyway.
+    /// Returns the parsed build lock, or empty if its file is missing or corrupt. Parse errors are
+    /// ignored, so that a corrupt build lock can still be replaced.
     public Optional<MultiTargetBuildLock> tryRead() {
       return ExceptionTranslator.tryFind(contentForUpdate);
     }

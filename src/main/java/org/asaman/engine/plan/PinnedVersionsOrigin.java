@@ -32,8 +32,9 @@ public sealed interface PinnedVersionsOrigin {
       return lock.hermeticToolchain().isPresent();
     }
 
-    /// Checks that the build lock's conda packages provide the Python that its `interpreter` table
-    /// names. Otherwise environment markers would be evaluated for the wrong Python.
+    /// Throws unless the build gets the Python that the build lock's `interpreter` table names. The
+    /// shared conda packages must provide that Python, and this package's own pins must not replace
+    /// it. Otherwise environment markers would be evaluated for the wrong Python.
     public void requireLockedPython(PythonInterpreter installedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(installedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {

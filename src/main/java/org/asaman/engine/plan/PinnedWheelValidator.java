@@ -83,7 +83,8 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     }
   }
 
-  /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name.
+  /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name. A
+  /// requirements file cannot reveal this, because it lists hashes without file names.
   ///
   /// Ignores `--find-links`, because the renamed copy may have come from there.
   private void requireFilenameMatchesIndex(

@@ -65,7 +65,7 @@ record PythonDiscovery(
         python,
         environment,
         rootfs
-            .<ProgramRunner>map(context -> context)
+            .<ProgramRunner>map(runner -> runner)
             .orElse(ProgramRunner.HOST),
         fileCache);
   }
@@ -92,8 +92,8 @@ record PythonDiscovery(
         .toList();
   }
 
-  private static Stream<Path> rootfsExecutables(RootfsProgramRunner context) {
-    RootfsDirectory root = context.rootfs();
+  private static Stream<Path> rootfsExecutables(RootfsProgramRunner runner) {
+    RootfsDirectory root = runner.rootfs();
     return listMatching(root.resolve("/opt/python"), "cp3*", "")
         .map(installation ->
             Path.of("/opt/python", String.valueOf(installation.getFileName()), "bin/python"))

@@ -105,7 +105,7 @@ record RequirementsBuildPlanner(
             .isPresent(),
         "--exclude-newer has no effect with the lock file " + lockPath,
         "use it with asaman lock");
-    BuildLockStalenessReport freshness =
+    BuildLockStalenessReport staleness =
         BuildLockStalenessReport.of(
             bundleLock
                 .map(buildLock -> new MultiTargetBuildLock(List.of(buildLock)))
@@ -114,21 +114,21 @@ record RequirementsBuildPlanner(
             LockedInterpreter.of(interpreter),
             input,
             request.withPackages(selection));
-    if (freshness.has(BuildLockStalenessReport.Reason.TOOLCHAIN)) {
+    if (staleness.has(BuildLockStalenessReport.Reason.TOOLCHAIN)) {
       throw toolchainMismatchError(lockPath, lock.get());
     }
-    freshness.requireUsable(pinFile());
+    staleness.requireUsable(pinFile());
     if (!request.packages().isSynced()) {
       listener.note("using the build tools pinned in " + lockPath);
     }
     lock.get()
         .pythonMismatchWarning(interpreter)
         .ifPresent(message -> listener.warn(lockPath + " " + message));
-    freshness.warnings(lockPath).forEach(listener::warn);
+    staleness.warnings(lockPath).forEach(listener::warn);
     for (RequirementLine line : linesToBuild) {
       PinnedVersionsOrigin.Locked pins =
           new PinnedVersionsOrigin.Locked(
-              pinFile(), lock.get(), Objects.requireNonNull(freshness.entries().get(line)));
+              pinFile(), lock.get(), Objects.requireNonNull(staleness.entries().get(line)));
       packages.add(PackageBuildPlan.of(line, input.config(), Optional.of(pins), input.installer()));
     }
   }

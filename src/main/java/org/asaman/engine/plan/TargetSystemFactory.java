@@ -48,11 +48,11 @@ public final class TargetSystemFactory {
   private final ComputeOnceMap<PinnedToolchain, TargetSystem> hermeticSystems =
       new ComputeOnceMap<>();
   private final ComputeOnceMap<List<?>, PackageIndexClients> indexClients = new ComputeOnceMap<>();
-  private final SharedBuildResources context;
+  private final SharedBuildResources resources;
   private final ProgressListener listener;
 
-  public TargetSystemFactory(SharedBuildResources context, ProgressListener listener) {
-    this.context = context;
+  public TargetSystemFactory(SharedBuildResources resources, ProgressListener listener) {
+    this.resources = resources;
     this.listener = listener;
   }
 
@@ -66,10 +66,10 @@ public final class TargetSystemFactory {
         // builds need it.
         Future<?> _ =
             executor.submit(
-                () -> SystemToolchain.detect(context.environment(), context.hostFileCache()));
+                () -> SystemToolchain.detect(resources.environment(), resources.fileCache()));
       }
       return resolveInterpreters(request, rootfs).stream()
-          .map(python -> TargetSystem.of(python, context, request.sandbox()))
+          .map(python -> TargetSystem.of(python, resources, request.sandbox()))
           .toList();
     }
   }
@@ -107,7 +107,7 @@ public final class TargetSystemFactory {
                 PythonInterpreter.launcher()
                     .map(Path::toString)
                     .orElse(BuildRequest.DEFAULT_PYTHON)),
-        context,
+        resources,
         request.sandbox());
   }
 
@@ -115,10 +115,10 @@ public final class TargetSystemFactory {
   /// filter. Tries `PATH` first, to avoid starting every installed Python.
   public Optional<PythonInterpreter> findInstalledPython(
       String minor, Predicate<PythonInterpreter> filter) {
-    ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), context.environment());
+    ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), resources.environment());
     PythonDiscovery discovery =
         new PythonDiscovery(
-            projectFinder.trustedEnvironment(), context.hostFileCache(), Optional.empty());
+            projectFinder.trustedEnvironment(), resources.fileCache(), Optional.empty());
     Predicate<PythonInterpreter> matches =
         filter.and(python -> python.name().minor().equals(minor));
     for (String executable : List.of(projectFinder.defaultExecutable(), minor)) {
@@ -142,7 +142,7 @@ public final class TargetSystemFactory {
     PinnedToolchain toolchain = toolchainRequest.resolve(condaProvider(plan), cachePolicy);
     Supplier<TargetSystem> systemSupplier =
         () ->
-            plan.system().withToolchain(toolchain, condaProvider(plan), context, request.sandbox());
+            plan.system().withToolchain(toolchain, condaProvider(plan), resources, request.sandbox());
     return isHermetic ? hermeticSystems.get(toolchain, systemSupplier::get) : systemSupplier.get();
   }
 
@@ -170,7 +170,7 @@ public final class TargetSystemFactory {
             plan.request().index(),
             plan.request().offlineSource(),
             python.map(PythonInterpreter::prefix)),
-        () -> PackageIndexClients.of(plan, python, context, listener));
+        () -> PackageIndexClients.of(plan, python, resources, listener));
   }
 
   /// Returns the provider that downloads packages from conda-forge or a mirror.
@@ -182,10 +182,10 @@ public final class TargetSystemFactory {
         List.of(plan.indexOptions(), plan.request().requirements(), plan.request().projects()),
         () -> {
           Optional<String> mirror = plan.request().settings().toolchain().mirror();
-          PackageIndexClients indexes = PackageIndexClients.of(plan, context, listener);
+          PackageIndexClients indexes = PackageIndexClients.of(plan, resources, listener);
           RattlerCondaClient client =
               new RattlerCondaClient(
-                  context.store(),
+                  resources.store(),
                   indexes.toolIndex(),
                   plan.python(),
                   indexes.uv()::networkVariables,
@@ -195,11 +195,11 @@ public final class TargetSystemFactory {
                           url,
                           mirror.isPresent(),
                           indexes.configuration().get(),
-                          context.environment(),
-                          context.store(),
+                          resources.environment(),
+                          resources.store(),
                           listener));
           return new CondaToolchainProvider(
-              context.store(),
+              resources.store(),
               client,
               plan.request().offlineSource(),
               new Lazy<>(() -> condaCutoff(plan)),
@@ -225,13 +225,13 @@ public final class TargetSystemFactory {
                     request.requirements().stream()
                         .map(file ->
                             InstallerConfigReader.readForInput(
-                                file, context.environment(), markers)),
+                                file, resources.environment(), markers)),
                     (request.requirements().isEmpty() && request.projects().isEmpty()
                             ? Stream.of(Path.of(""))
                             : request.projects().stream())
                         .map(folder ->
                             InstallerConfigReader.readForProject(
-                                folder, context.environment(), markers)))
+                                folder, resources.environment(), markers)))
                 .map(installer ->
                     new InstallerBuildSettings(installer.globalSettings())
                         .excludeNewer()
@@ -246,18 +246,18 @@ public final class TargetSystemFactory {
       BuildRequest request, VerificationPythonFinder.Scope scope) {
     VerificationPythonFinder pythonFinder =
         new VerificationPythonFinder(
-            request, context.environment(), context.hostFileCache(), openRootfs(request));
+            request, resources.environment(), resources.fileCache(), openRootfs(request));
     return scope == VerificationPythonFinder.Scope.ALL
         ? pythonFinder.findAll(listener)
         : List.of(pythonFinder.findTarget(listener));
   }
 
   PythonDiscovery hostDiscovery() {
-    return new PythonDiscovery(context.environment(), context.hostFileCache(), Optional.empty());
+    return new PythonDiscovery(resources.environment(), resources.fileCache(), Optional.empty());
   }
 
   private void requireSandbox(BuildRequest request) {
-    context.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
+    resources.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
   }
 
   private Optional<RootfsProgramRunner> openRootfs(BuildRequest request) {
@@ -268,11 +268,11 @@ public final class TargetSystemFactory {
         .rootfs()
         .map(location ->
             RootfsProgramRunner.create(
-                context.store(),
-                new RootfsCache(context.store()).open(location, context.environment()),
+                resources.store(),
+                new RootfsCache(resources.store()).open(location, resources.environment()),
                 location,
                 request.sandbox(),
-                context.environment()));
+                resources.environment()));
   }
 
   /// Returns the requested interpreters, without duplicates.
@@ -291,7 +291,7 @@ public final class TargetSystemFactory {
   private PythonInterpreter resolveInterpreter(
       String python, Optional<RootfsProgramRunner> rootfs) {
     PythonDiscovery discovery =
-        new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
+        new PythonDiscovery(resources.environment(), resources.fileCache(), rootfs);
     try {
       return discovery.resolve(python);
     } catch (AsamanException e) {
@@ -306,9 +306,9 @@ public final class TargetSystemFactory {
   /// project.
   public List<PythonInterpreter> findInstalledPythons() {
     Map<String, String> trustedEnvironment =
-        new ProjectPythonFinder(List.of(), context.environment()).trustedEnvironment();
+        new ProjectPythonFinder(List.of(), resources.environment()).trustedEnvironment();
     PythonDiscovery discovery =
-        new PythonDiscovery(trustedEnvironment, context.hostFileCache(), Optional.empty());
+        new PythonDiscovery(trustedEnvironment, resources.fileCache(), Optional.empty());
     List<PythonInterpreter> interpreters = new ArrayList<>(discovery.findAll());
     ExceptionTranslator.tryGet(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON))
         .ifPresent(interpreters::add);

@@ -82,9 +82,9 @@ import org.asaman.formats.requirements.Version;
 /// Creates and wires the objects that execute one [BuildPlan], such as the source fetcher and the
 /// wheel builder. Pass each object its dependencies directly, never this factory.
 final class BuildComponentFactory {
-  private final SharedBuildResources context;
+  private final SharedBuildResources resources;
   private final BuildPlan plan;
-  private final Optional<RemoteBuildClient> cluster;
+  private final Optional<RemoteBuildClient> remoteClient;
   private final ProgressListener listener;
   private final CacheStore store;
   private final TargetSystem system;
@@ -105,15 +105,15 @@ final class BuildComponentFactory {
   private final ReproducibleSdistBuilder sdistBuilder;
 
   BuildComponentFactory(
-      SharedBuildResources context,
+      SharedBuildResources resources,
       BuildPlan plan,
-      Optional<RemoteBuildClient> cluster,
+      Optional<RemoteBuildClient> remoteClient,
       ProgressListener listener) {
     this(
-        context,
+        resources,
         plan,
-        PackageIndexClients.of(plan, context, listener),
-        cluster,
+        PackageIndexClients.of(plan, resources, listener),
+        remoteClient,
         CachePolicy.USE,
         listener);
   }
@@ -122,18 +122,18 @@ final class BuildComponentFactory {
   ///
   /// @param cachePolicy whether to reuse cached resolutions or to query the indexes again
   BuildComponentFactory(
-      SharedBuildResources context,
+      SharedBuildResources resources,
       BuildPlan plan,
       PackageIndexClients indexes,
-      Optional<RemoteBuildClient> cluster,
+      Optional<RemoteBuildClient> remoteClient,
       CachePolicy cachePolicy,
       ProgressListener listener) {
-    this.context = context;
+    this.resources = resources;
     this.plan = plan;
     this.indexes = indexes;
-    this.cluster = cluster;
+    this.remoteClient = remoteClient;
     this.listener = listener;
-    store = context.store();
+    store = resources.store();
     system = plan.system();
     settings = plan.request().settings();
     PythonInterpreter python = system.toolPython();
@@ -143,23 +143,23 @@ final class BuildComponentFactory {
         new SourceFetcher(
             store, indexes.sdistIndex(), plan::prereleaseMode, Version.parse(python.version()));
     toolDownloader = new BuildToolDownloader(store, indexes.toolIndex(), python);
-    LockedDistributionVerifier sdistPinCheck =
+    LockedDistributionVerifier sdistVerifier =
         new LockedDistributionVerifier(store, indexes.sdistIndex(), listener);
-    LockedDistributionVerifier toolPinCheck =
+    LockedDistributionVerifier toolVerifier =
         indexes.toolIndex().equals(indexes.sdistIndex())
-            ? sdistPinCheck
+            ? sdistVerifier
             : new LockedDistributionVerifier(store, indexes.toolIndex(), listener);
     wheelDownloader =
-        new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
+        new PublishedWheelDownloader(sourceFetcher, sdistVerifier, plan.python(), listener);
 
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
     actionRunner =
-        new BuildActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
-    actionFactory = new BuildActionFactory(context, system, settings, plan.request().sandbox());
+        new BuildActionRunner(system, remoteClient, sourceFetcher, environmentFactory, listener);
+    actionFactory = new BuildActionFactory(resources, system, settings, plan.request().sandbox());
     logs =
         new BuildLogReporter(
             store,
-            new Lazy<>(system::packageNames),
+            new Lazy<>(system::distroPackageLookup),
             settings.isolation(),
             new Lazy<>(plan::specifiersByProject),
             system.buildStrategy());
@@ -187,27 +187,27 @@ final class BuildComponentFactory {
             resolver,
             sourceFetcher,
             indexes.toolIndex(),
-            sdistPinCheck,
-            toolPinCheck,
+            sdistVerifier,
+            toolVerifier,
             new DelegatingToolBuilder(),
             settings.buildsToolsFromSource(),
             listener);
-    BuildToolAgeCheck excludeNewerCheck =
-        new BuildToolAgeCheck(plan.request(), system, toolPinCheck, listener);
+    BuildToolAgeCheck toolAgeCheck =
+        new BuildToolAgeCheck(plan.request(), system, toolVerifier, listener);
     toolSelector =
         new BuildToolSelector(
             system,
             settings,
             sourceFetcher,
             toolDownloader,
-            toolPinCheck,
+            toolVerifier,
             sourceToolBuilder,
-            excludeNewerCheck);
+            toolAgeCheck);
     GitDependencyArchiver gitArchiver =
         new GitDependencyArchiver(
             store,
             sourceFetcher,
-            context.environment(),
+            resources.environment(),
             offlineSource,
             system,
             toolSelector,
@@ -217,18 +217,18 @@ final class BuildComponentFactory {
             sourceFetcher,
             gitArchiver,
             system,
-            sdistPinCheck,
-            toolPinCheck,
-            excludeNewerCheck,
+            sdistVerifier,
+            toolVerifier,
+            toolAgeCheck,
             cachePolicy,
             listener);
-    AuditwheelRunner repairRunner =
+    AuditwheelRunner auditwheelRunner =
         new AuditwheelRunner(store, system, actionFactory, actionRunner, settings.timeout());
     WheelRepairer repairer =
-        new WheelRepairer(system, newRepairTools(), environmentFactory, repairRunner, listener);
+        new WheelRepairer(system, newAuditwheelDownloader(), environmentFactory, auditwheelRunner, listener);
     wheelBuilder =
         new WheelBuilder(
-            context,
+            resources,
             sourcePreparer,
             toolSelector,
             frontend,
@@ -236,7 +236,7 @@ final class BuildComponentFactory {
             new CachingWheelCanonicalizer(store, settings.epoch()),
             repairer,
             new BuildRecordFactory(
-                context,
+                resources,
                 system,
                 settings,
                 actionFactory.variables(),
@@ -270,8 +270,8 @@ final class BuildComponentFactory {
         plan.python().binary().toString(),
         plan.python().libraryPath(),
         system.cargoCacheKey(source.pins()),
-        context.environment(),
-        () -> indexes.configuration().get().caCertificates().findBundle(context.environment()),
+        resources.environment(),
+        () -> indexes.configuration().get().caCertificates().findBundle(resources.environment()),
         plan.request().offlineSource(),
         () ->
             system
@@ -280,13 +280,13 @@ final class BuildComponentFactory {
                 .map(Supplier::get));
   }
 
-  private AuditwheelDownloader newRepairTools() {
+  private AuditwheelDownloader newAuditwheelDownloader() {
     return new AuditwheelDownloader(store, system, toolDownloader, plan.request().offlineSource());
   }
 
   ProjectSdistBuilder newProjectSdistBuilder() {
     return new ProjectSdistBuilder(
-        context,
+        resources,
         settings,
         plan.python(),
         sourceFetcher,
@@ -299,7 +299,7 @@ final class BuildComponentFactory {
 
   /// Builds the plan's packages and the wheels of the given projects, with at most `jobs`
   /// concurrent builds.
-  <T> List<T> buildAll(List<LocalProjectSdist> projects, int jobs, BuildCompletionCallback<T> handler)
+  <T> List<T> buildAll(List<LocalProjectSdist> projects, int jobs, BuildCompletionCallback<T> callback)
       throws InterruptedException {
     List<PackageBuildPlan> packages =
         Stream.concat(plan.packages().stream(), projects.stream().map(LocalProjectSdist::wheelPlan))
@@ -309,21 +309,21 @@ final class BuildComponentFactory {
       indexes.configuration().prefetch();
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
-      return new BuildRunner<>(prefetcher, settings, wheelBuilder, handler, listener, packages)
+      return new BuildRunner<>(prefetcher, settings, wheelBuilder, callback, listener, packages)
           .run(jobs);
     }
   }
 
   private BuildToolPrefetcher newPrefetcher(int jobs) {
     return new BuildToolPrefetcher(
-        toolSelector, frontend, cluster.isEmpty() && settings.isolation() && jobs > 1);
+        toolSelector, frontend, remoteClient.isEmpty() && settings.isolation() && jobs > 1);
   }
 
   /// Builds the wheels for one Python version and platform. Also creates a build lock if the plan
   /// asks for one.
   LockAndBuildResult build(SingleTargetBuildPlan target, int jobs) throws InterruptedException {
     List<LocalProjectSdist> projects = List.of();
-    ValidatingWheelWriter outputHandler;
+    ValidatingWheelWriter wheelWriter;
     switch (target.destination()) {
       case SingleTargetBuildPlan.ToVerifier verifier -> {
         return new LockAndBuildResult(
@@ -331,46 +331,46 @@ final class BuildComponentFactory {
             buildAll(
                 projects,
                 jobs,
-                verifier.handlerFactory().apply(newVariantRebuilder(projects, CachePolicy.USE))));
+                verifier.callbackFactory().apply(newReproducibilityTestRebuilder(projects, CachePolicy.USE))));
       }
       case SingleTargetBuildPlan.ToOutput destination -> {
         projects = destination.projectSdists();
-        outputHandler = newOutputHandler(destination.reusableWheels());
+        wheelWriter = newWheelWriter(destination.reusableWheels());
       }
       case SingleTargetBuildPlan.ToCache cache ->
-          outputHandler = newCacheOutputHandler(cache.existingWheels());
+          wheelWriter = newCacheWheelWriter(cache.existingWheels());
       case SingleTargetBuildPlan.ToLoadTest loadTest -> {
         return new LockAndBuildResult(
             Optional.empty(),
-            newCacheOutputHandler(loadTest.existingWheels())
+            newCacheWheelWriter(loadTest.existingWheels())
                 .loadTestShared(loadTest.sharedWheels()));
       }
     }
     return target.lock().isPresent()
         ? lockAndBuild(
             target.lock().get(),
-            new BuildRequirementPinner.RequestedBuilds(target.buildPlan(), outputHandler),
+            new BuildRequirementPinner.RequestedBuilds(target.buildPlan(), wheelWriter),
             jobs)
         : new LockAndBuildResult(
             Optional.empty(),
-            outputHandler.finish(
-                buildAll(projects, jobs, outputHandler), plan.publishedWheels(), jobs));
+            wheelWriter.finish(
+                buildAll(projects, jobs, wheelWriter), plan.publishedWheels(), jobs));
   }
 
-  private ValidatingWheelWriter newCacheOutputHandler(Map<Release, Path> existingWheels) {
-    ValidatingWheelWriter outputHandler =
-        newOutputHandler(
+  private ValidatingWheelWriter newCacheWheelWriter(Map<Release, Path> existingWheels) {
+    ValidatingWheelWriter wheelWriter =
+        newWheelWriter(
             store.createTempFolder("wheels"), new ReusableWheelRegistry(), /* locked= */ true);
     existingWheels.forEach((release, wheel) ->
-        outputHandler.completedWheels().add(release, FileDependentResultCache.put(PathCanonicalizer.of(wheel), store)));
-    return outputHandler;
+        wheelWriter.completedWheels().add(release, FileDependentResultCache.put(PathCanonicalizer.of(wheel), store)));
+    return wheelWriter;
   }
 
-  ValidatingWheelWriter newOutputHandler(ReusableWheelRegistry reusableWheels) {
-    return newOutputHandler(settings.output(), reusableWheels, plan.isLocked());
+  ValidatingWheelWriter newWheelWriter(ReusableWheelRegistry reusableWheels) {
+    return newWheelWriter(settings.output(), reusableWheels, plan.isLocked());
   }
 
-  private ValidatingWheelWriter newOutputHandler(
+  private ValidatingWheelWriter newWheelWriter(
       Path folder, ReusableWheelRegistry reusableWheels, boolean locked) {
     return new ValidatingWheelWriter(
         store,
@@ -395,7 +395,7 @@ final class BuildComponentFactory {
         listener);
   }
 
-  ReproducibilityTestRebuilder newVariantRebuilder(List<LocalProjectSdist> projects, CachePolicy cachePolicy) {
+  ReproducibilityTestRebuilder newReproducibilityTestRebuilder(List<LocalProjectSdist> projects, CachePolicy cachePolicy) {
     return new ReproducibilityTestRebuilder(
         store,
         system,
@@ -412,10 +412,10 @@ final class BuildComponentFactory {
         cachePolicy);
   }
 
-  PublishedWheelRebuilder newRecipeRebuilder(TargetSystemFactory systemFactory) {
+  PublishedWheelRebuilder newPublishedWheelRebuilder(TargetSystemFactory systemFactory) {
     return new PublishedWheelRebuilder(
         plan,
-        context,
+        resources,
         indexes.uv(),
         sourceFetcher,
         toolSelector,
@@ -425,8 +425,8 @@ final class BuildComponentFactory {
         actionRunner::systemToolchain,
         systemFactory,
         otherPlan ->
-            new BuildComponentFactory(context, otherPlan, cluster, listener)
-                .newRecipeRebuilder(systemFactory));
+            new BuildComponentFactory(resources, otherPlan, remoteClient, listener)
+                .newPublishedWheelRebuilder(systemFactory));
   }
 
   private LockAndBuildResult lockAndBuild(
@@ -457,13 +457,13 @@ final class BuildComponentFactory {
         system.toolPython());
   }
 
-  OfflineBundleDownloader newBundleCreator() {
+  OfflineBundleDownloader newBundleDownloader() {
     return new OfflineBundleDownloader(
         plan,
         sourcePreparer,
         toolSelector,
         wheelDownloader,
-        newRepairTools(),
+        newAuditwheelDownloader(),
         crateProvider,
         listener);
   }
@@ -473,7 +473,7 @@ final class BuildComponentFactory {
   String environmentFingerprint() {
     return String.join(
         "\n",
-        context.program(),
+        resources.program(),
         indexes.uv().version(),
         actionFactory.hostCacheKey(actionRunner.systemToolchain()),
         plan.python().markers().toString(),

@@ -70,43 +70,43 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// Several threads may call one service concurrently. Interrupting a thread stops only the builds
 /// that this thread requested.
 public final class BuildService implements AutoCloseable {
-  private final SharedBuildResources context;
+  private final SharedBuildResources resources;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
 
   /// Opens the service, and creates the cache folder if it does not exist.
   public BuildService(Path cacheFolder, String program, Path uv, Map<String, String> environment) {
-    this.context =
+    this.resources =
         new SharedBuildResources(program, uv, CacheStore.open(cacheFolder), environment);
   }
 
   public CacheStore store() {
-    return context.store();
+    return resources.store();
   }
 
   /// Opens the saved result of the previous run with the same arguments. If no input has changed
   /// since then, the command can reuse that result and finish at once.
   public LastRunCache openLastRunCache(List<?> request, ProgressListener listener) {
-    return new LastRunCache(context, request, listener);
+    return new LastRunCache(resources, request, listener);
   }
 
   public String program() {
-    return context.program();
+    return resources.program();
   }
 
   /// Returns the user's environment variables, to pass to subprocesses such as git.
   public Map<String, String> environment() {
-    return context.environment();
+    return resources.environment();
   }
 
   @Override
   public void close() {
-    context.store().close();
+    resources.store().close();
   }
 
   /// Fails early if the requested sandbox is unavailable on this machine. Calling this is optional,
   /// because the first build would throw the same error.
   public void requireSandbox(BuildRequest request) {
-    context.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
+    resources.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
   }
 
   /// Builds the planned packages for one Python version and platform. If `target.lock()` is
@@ -131,13 +131,13 @@ public final class BuildService implements AutoCloseable {
     CachePolicy cachePolicy =
         target.lock().map(LockUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
     try (RemoteBuildConnections connections =
-        RemoteBuildConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
+        RemoteBuildConnections.open(server.stream().toList(), CachePolicy.USE, resources, listener)) {
       LockAndBuildResult result =
           new BuildComponentFactory(
-                  context,
+                  resources,
                   plan,
                   planner.systemFactory().indexClients(plan),
-                  connections.firstCluster(),
+                  connections.firstClient(),
                   cachePolicy,
                   listener)
               .build(target, jobs);
@@ -171,7 +171,7 @@ public final class BuildService implements AutoCloseable {
             ? LastBuildResultCache.of(
                 draftPlans.getFirst(),
                 () -> newLocalComponents(draftPlans.getFirst(), _ -> {}).environmentFingerprint(),
-                context,
+                resources,
                 planner.listener())
             : Optional.empty();
     Optional<List<PackageBuildOutcome>> cachedOutcomes =
@@ -190,7 +190,7 @@ public final class BuildService implements AutoCloseable {
             .<ProgressListener>map(LastBuildResultCache::runCache)
             .orElse(planner.listener());
     BuildPlanner recordingPlanner =
-        new BuildPlanner(context, planner.inputFiles(), planner.systemFactory(), listener);
+        new BuildPlanner(resources, planner.inputFiles(), planner.systemFactory(), listener);
     BuildResult result =
         new BuildResult(
             buildPlans(
@@ -254,13 +254,13 @@ public final class BuildService implements AutoCloseable {
   /// `asaman build --check`. Returns one result per package.
   ///
   /// @param writeOutput whether to also write the wheels to the output folder
-  /// @param handlerFactory creates the callback that rebuilds a wheel and compares the builds
+  /// @param callbackFactory creates the callback that rebuilds a wheel and compares the builds
   public <T> List<T> rebuild(
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
       BiFunction<ReproducibilityTestRebuilder, List<RemoteBuildClient>, BuildCompletionCallback<T>>
-          handlerFactory,
+          callbackFactory,
       ProgressListener progress)
       throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
@@ -282,30 +282,30 @@ public final class BuildService implements AutoCloseable {
       requireSandbox(request);
     }
     try (RemoteBuildConnections connections =
-        RemoteBuildConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
+        RemoteBuildConnections.open(servers, CachePolicy.REFRESH, resources, listener)) {
       List<LocalProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (WheelDownloadPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       BuildComponentFactory components =
           new BuildComponentFactory(
-              context, plan, connections.firstCluster().filter(_ -> servers.size() > 1), listener);
-      BuildCompletionCallback<T> handler =
-          handlerFactory.apply(
-              components.newVariantRebuilder(sdists, cachePolicy), connections.clusters());
+              resources, plan, connections.firstClient().filter(_ -> servers.size() > 1), listener);
+      BuildCompletionCallback<T> callback =
+          callbackFactory.apply(
+              components.newReproducibilityTestRebuilder(sdists, cachePolicy), connections.clients());
       int jobs = request.settings().jobs();
       if (!writeOutput) {
-        return components.buildAll(sdists, jobs, handler);
+        return components.buildAll(sdists, jobs, callback);
       }
-      ValidatingWheelWriter outputHandler = components.newOutputHandler(new ReusableWheelRegistry());
+      ValidatingWheelWriter wheelWriter = components.newWheelWriter(new ReusableWheelRegistry());
       List<ValidatingWheelWriter.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
       List<T> results =
           new ArrayList<>(
-              components.buildAll(sdists, jobs, outputHandler.andThen(handler, pendingWheels)));
+              components.buildAll(sdists, jobs, wheelWriter.andThen(callback, pendingWheels)));
       for (PackageBuildOutcome outcome :
-          outputHandler.finish(pendingWheels, plan.publishedWheels(), jobs)) {
+          wheelWriter.finish(pendingWheels, plan.publishedWheels(), jobs)) {
         if (outcome instanceof PackageBuildOutcome.Failed failure) {
-          results.add(handler.onFailure(failure));
+          results.add(callback.onFailure(failure));
         }
       }
       return results;
@@ -319,7 +319,7 @@ public final class BuildService implements AutoCloseable {
   /// failures are appended to the list.
   public <T> List<T> rebuild(
       List<WheelRebuildRequest> batch,
-      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<T>> handlerFactory,
+      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<T>> callbackFactory,
       ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
@@ -339,7 +339,7 @@ public final class BuildService implements AutoCloseable {
     return components.buildAll(
         buildSdists(plan, List.of(), listener),
         request.settings().jobs(),
-        handlerFactory.apply(components.newVariantRebuilder(List.of(), CachePolicy.USE)));
+        callbackFactory.apply(components.newReproducibilityTestRebuilder(List.of(), CachePolicy.USE)));
   }
 
   /// The result of `asaman lock`: the new build lock, and how it differs from the previous one.
@@ -391,8 +391,8 @@ public final class BuildService implements AutoCloseable {
                     "has no line that applies here and is built from source",
                     ""));
     SortedMap<String, Digest> files =
-        newLocalComponents(plan, listener).newBundleCreator().fetchAll(lock);
-    OfflineBundle.write(output, lock, files, request.settings().epoch(), context.store());
+        newLocalComponents(plan, listener).newBundleDownloader().fetchAll(lock);
+    OfflineBundle.write(output, lock, files, request.settings().epoch(), resources.store());
     return files;
   }
 
@@ -400,7 +400,7 @@ public final class BuildService implements AutoCloseable {
   public PackageIndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
     return PackageIndexClients.of(
             newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)),
-            context,
+            resources,
             listener)
         .sdistIndex();
   }
@@ -438,7 +438,7 @@ public final class BuildService implements AutoCloseable {
       ProgressListener listener)
       throws InterruptedException {
     warnAboutUnsafeSetup(request, listener);
-    BuildPlanner planner = new BuildPlanner(context, selection, deduplicateMessages(listener));
+    BuildPlanner planner = new BuildPlanner(resources, selection, deduplicateMessages(listener));
     return openRebuildSession(planner, planner.planVerification(request, pythonScope));
   }
 
@@ -466,16 +466,16 @@ public final class BuildService implements AutoCloseable {
                 ? List.of()
                 : selectServer(firstPlan).stream().toList(),
             CachePolicy.USE,
-            context,
+            resources,
             listener);
     return new RebuildSession(
         firstPlan.inputs(),
         plans.stream()
             .map(plan ->
-                new BuildComponentFactory(context, plan, connections.firstCluster(), listener)
-                    .newRecipeRebuilder(planner.systemFactory()))
+                new BuildComponentFactory(resources, plan, connections.firstClient(), listener)
+                    .newPublishedWheelRebuilder(planner.systemFactory()))
             .toList(),
-        PackageIndexClients.of(firstPlan, context, listener).sdistIndex(),
+        PackageIndexClients.of(firstPlan, resources, listener).sdistIndex(),
         connections);
   }
 
@@ -495,8 +495,8 @@ public final class BuildService implements AutoCloseable {
   /// Warns if other users can replace the cache folder, or if builds run without a sandbox.
   private void warnAboutUnsafeSetup(BuildRequest request, ProgressListener listener) {
     // Skip the cache permission warning in CI, where no other users share the machine.
-    if (!cacheChecked.getAndSet(true) && !context.environment().containsKey("CI")) {
-      context
+    if (!cacheChecked.getAndSet(true) && !resources.environment().containsKey("CI")) {
+      resources
           .store()
           .unsafeAncestor()
           .ifPresent(folder ->
@@ -510,16 +510,16 @@ public final class BuildService implements AutoCloseable {
 
   public BuildPlanner newPlanner(BuildRequest request, ProgressListener listener) {
     warnAboutUnsafeSetup(request, listener);
-    return new BuildPlanner(context, request.packages().selection(), listener);
+    return new BuildPlanner(resources, request.packages().selection(), listener);
   }
 
   /// Creates a planner that reuses already parsed input files.
   public BuildPlanner newPlanner(ParsedProjectFileCache files, ProgressListener listener) {
-    return new BuildPlanner(context, files, new TargetSystemFactory(context, listener), listener);
+    return new BuildPlanner(resources, files, new TargetSystemFactory(resources, listener), listener);
   }
 
   private BuildComponentFactory newLocalComponents(BuildPlan plan, ProgressListener listener) {
-    return new BuildComponentFactory(context, plan, Optional.empty(), listener);
+    return new BuildComponentFactory(resources, plan, Optional.empty(), listener);
   }
 
   private static Optional<RemoteServerOptions.Server> selectServer(BuildPlan plan) {
@@ -584,18 +584,18 @@ public final class BuildService implements AutoCloseable {
 
   /// Creates a finder for the user's build locks. `asaman verify` uses it to check that the user's
   /// wheels were built with the locked inputs.
-  public ExpectedBuildInputsFinder newUserLockFinder(
+  public ExpectedBuildInputsFinder newExpectedInputsFinder(
       BuildRequest request, ProgressListener listener) {
     return new ExpectedBuildInputsFinder(
         request,
-        new TargetSystemFactory(context, listener)
+        new TargetSystemFactory(resources, listener)
             .findVerificationPythons(
                 request.withRequirementsAndSettings(List.of(), request.settings()),
                 VerificationPythonFinder.Scope.ALL),
-        context.environment());
+        resources.environment());
   }
 
   public List<PythonInterpreter> installedPythons() {
-    return new TargetSystemFactory(context, _ -> {}).findInstalledPythons();
+    return new TargetSystemFactory(resources, _ -> {}).findInstalledPythons();
   }
 }

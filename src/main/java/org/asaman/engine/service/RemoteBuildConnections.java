@@ -19,7 +19,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// The connections to the remote execution and cache servers of one run. They are opened before any
 /// build starts.
 final class RemoteBuildConnections implements AutoCloseable {
-  private final List<RemoteBuildClient> clusters = new ArrayList<>();
+  private final List<RemoteBuildClient> clients = new ArrayList<>();
   private final ProgressListener listener;
 
   private RemoteBuildConnections(ProgressListener listener) {
@@ -32,13 +32,13 @@ final class RemoteBuildConnections implements AutoCloseable {
   static RemoteBuildConnections open(
       List<RemoteServerOptions.Server> servers,
       CachePolicy cachePolicy,
-      SharedBuildResources context,
+      SharedBuildResources resources,
       ProgressListener listener)
       throws InterruptedException {
     RemoteBuildConnections connections = new RemoteBuildConnections(listener);
     try {
       for (RemoteServerOptions.Server server : servers) {
-        connections.connect(server, cachePolicy, context);
+        connections.connect(server, cachePolicy, resources);
       }
       return connections;
     } catch (RuntimeException | InterruptedException e) {
@@ -50,15 +50,15 @@ final class RemoteBuildConnections implements AutoCloseable {
   /// Connects to one server. If a cache-only server fails, the run continues without it after a
   /// warning.
   private void connect(
-      RemoteServerOptions.Server server, CachePolicy cachePolicy, SharedBuildResources context)
+      RemoteServerOptions.Server server, CachePolicy cachePolicy, SharedBuildResources resources)
       throws InterruptedException {
     try {
-      clusters.add(
+      clients.add(
           RemoteBuildClient.connect(
-              withDefaultCaCertificates(server.connection(), context.environment()),
+              withDefaultCaCertificates(server.connection(), resources.environment()),
               new RemoteBuildClient.Usage(server.executes(), cachePolicy, server.jobs()),
-              context.program(),
-              context.store(),
+              resources.program(),
+              resources.store(),
               listener::warn));
       String prefix = server.executes() ? "builds run on " : "results are shared over ";
       String originSuffix = server.origin().isEmpty() ? "" : " (" + server.origin() + ")";
@@ -75,7 +75,7 @@ final class RemoteBuildConnections implements AutoCloseable {
   /// package indexes.
   private static RemoteConnectionOptions withDefaultCaCertificates(
       RemoteConnectionOptions options, Map<String, String> environment) {
-    return options.address().tls() && options.caCertificates().isEmpty()
+    return options.url().tls() && options.caCertificates().isEmpty()
         ? options.withCaCertificates(
             PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment)
                 .caCertificates()
@@ -83,33 +83,33 @@ final class RemoteBuildConnections implements AutoCloseable {
         : options;
   }
 
-  Optional<RemoteBuildClient> firstCluster() {
-    return clusters.stream().findFirst();
+  Optional<RemoteBuildClient> firstClient() {
+    return clients.stream().findFirst();
   }
 
-  List<RemoteBuildClient> clusters() {
-    return List.copyOf(clusters);
+  List<RemoteBuildClient> clients() {
+    return List.copyOf(clients);
   }
 
   /// Reports the amount of data transferred to and from each server, and disconnects. Further calls
   /// have no effect.
   @Override
   public void close() {
-    for (RemoteBuildClient cluster : clusters) {
+    for (RemoteBuildClient client : clients) {
       String transferSummary =
           String.format(
               Locale.ROOT,
               "%s: %.1f MB sent, %.1f MB received",
-              cluster.name(),
-              cluster.bytesSent() / 1e6,
-              cluster.bytesReceived() / 1e6);
+              client.name(),
+              client.bytesSent() / 1e6,
+              client.bytesReceived() / 1e6);
       listener.note(transferSummary);
     }
     disconnect();
   }
 
   private void disconnect() {
-    clusters.forEach(RemoteBuildClient::close);
-    clusters.clear();
+    clients.forEach(RemoteBuildClient::close);
+    clients.clear();
   }
 }

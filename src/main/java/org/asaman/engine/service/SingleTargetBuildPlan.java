@@ -19,7 +19,8 @@ import org.asaman.formats.requirements.RequirementLine;
 /// Describes what to build for one Python version on one platform, and where the wheels go.
 ///
 /// @param buildPlan the packages to build and the published wheels to download
-/// @param lock the plan for updating the build lock during the build; empty if no update is needed
+/// @param lock the plan for updating the build lock, if needed. Locking during the build lets one
+///   run of the build backend produce both a package's pins and its wheel
 public record SingleTargetBuildPlan(
     BuildPlan buildPlan, Optional<LockUpdatePlan> lock, Destination destination) {
   /// Says what to do with the built wheels, such as writing them to the output folder or leaving
@@ -45,10 +46,10 @@ public record SingleTargetBuildPlan(
   public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels)
       implements Destination {}
 
-  /// Passes each built wheel to the handler that `handlerFactory` creates. The handler verifies the
-  /// wheel, for example by rebuilding it. No remote build server is used.
+  /// Passes each built wheel to a callback that verifies it, for example by rebuilding it. No
+  /// remote build server is used.
   public record ToVerifier(
-      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<PackageBuildOutcome>> handlerFactory)
+      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<PackageBuildOutcome>> callbackFactory)
       implements Destination {}
 
   /// Returns a plan that updates the build lock for all packages, and also builds wheels for the

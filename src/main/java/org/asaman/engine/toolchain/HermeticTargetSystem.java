@@ -38,7 +38,7 @@ final class HermeticTargetSystem implements TargetSystem {
   private final RootfsProgramRunner sharedRootfs;
   private final PythonInterpreter toolPython;
   private final PythonInterpreter python;
-  private final CondaPinValidator pinCheck;
+  private final CondaPinValidator pinValidator;
   private final ComputeOnceMap<PackagePins, RootfsProgramRunner> rootfsByPins =
       new ComputeOnceMap<>();
 
@@ -47,22 +47,22 @@ final class HermeticTargetSystem implements TargetSystem {
   HermeticTargetSystem(
       PinnedToolchain sharedToolchain,
       CondaToolchainProvider conda,
-      SharedBuildResources context,
+      SharedBuildResources resources,
       SandboxKind sandbox) {
     this.sharedToolchain = sharedToolchain;
     this.conda = conda;
-    this.store = context.store();
+    this.store = resources.store();
     this.sharedRootfs =
         RootfsProgramRunner.createHermetic(
-            store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
+            store, conda.materializeRootfs(sharedToolchain), sandbox, resources.environment());
     this.toolPython =
         PythonInterpreter.probe(
             "python" + sharedToolchain.spec().python(),
-            context.environment(),
+            resources.environment(),
             sharedRootfs,
-            context.hostFileCache());
+            resources.fileCache());
     this.python = sharedToolchain.spec().buildStrategy().targetInterpreter(toolPython);
-    this.pinCheck = new CondaPinValidator(store, conda, python.markers());
+    this.pinValidator = new CondaPinValidator(store, conda, python.markers());
   }
 
   @Override
@@ -97,18 +97,18 @@ final class HermeticTargetSystem implements TargetSystem {
 
   @Override
   public Optional<CondaPinUpgrader> pinUpgrader(
-      CondaPackageUpgradeFilter scope,
+      CondaPackageUpgradeFilter upgradeFilter,
       LockedPackage entry,
       SourcePackage source,
       ProgressListener listener) {
     return Optional.of(
-        new CondaPinUpgrader(store, conda, python.markers(), scope, entry, source, listener));
+        new CondaPinUpgrader(store, conda, python.markers(), upgradeFilter, entry, source, listener));
   }
 
   @Override
   public void checkPins(
       PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
-    pinCheck.validate(file, source, sharedToolchain.with(source.pins()), listener);
+    pinValidator.validate(file, source, sharedToolchain.with(source.pins()), listener);
   }
 
   @Override
@@ -156,7 +156,7 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
-  public DistroPackageLookup packageNames() {
+  public DistroPackageLookup distroPackageLookup() {
     return DistroPackageLookup.CONDA_FORGE;
   }
 }

@@ -52,8 +52,8 @@ record HostTargetSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
-    return cluster
+  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> remoteClient) {
+    return remoteClient
         .map(remote -> remote.toolchain(workerRequirements(PackagePins.NONE)))
         .orElseGet(hostToolchain);
   }

@@ -22,14 +22,14 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 
-/// A build environment that uses the conda-forge compilers selected by `--toolchain`.
+/// Provides builds with the conda-forge compilers selected by `--toolchain`.
 ///
 /// @param base the host or container image that supplies everything else, including Python
 record PinnedCompilerTargetSystem(
     TargetSystem base,
     PinnedToolchain packages,
     CondaToolchainProvider conda,
-    CondaPinValidator pinCheck)
+    CondaPinValidator pinValidator)
     implements TargetSystem {
   @Override
   public Optional<PinnedToolchain> toolchain() {
@@ -39,7 +39,7 @@ record PinnedCompilerTargetSystem(
   @Override
   public void checkPins(
       PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
-    pinCheck.validate(file, source, packages, listener);
+    pinValidator.validate(file, source, packages, listener);
   }
 
   @Override
@@ -79,8 +79,8 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
-    return base.unpinnedTools(cluster);
+  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> remoteClient) {
+    return base.unpinnedTools(remoteClient);
   }
 
   @Override

@@ -36,7 +36,7 @@ public record SharedBuildResources(
 
   /// Returns the on-disk cache that avoids rehashing unchanged files on this machine, such as the
   /// Python binary.
-  public FileDependentResultCache hostFileCache() {
+  public FileDependentResultCache fileCache() {
     return FileDependentResultCache.backedBy(store);
   }
 

@@ -52,16 +52,16 @@ public sealed interface TargetSystem
   /// Returns a [TargetSystem] that builds where the given Python is installed: on the host or in a
   /// container image.
   static TargetSystem of(
-      PythonInterpreter python, SharedBuildResources context, SandboxKind sandbox) {
-    return python.context() instanceof RootfsProgramRunner image
+      PythonInterpreter python, SharedBuildResources resources, SandboxKind sandbox) {
+    return python.programRunner() instanceof RootfsProgramRunner image
         ? new ContainerImageTargetSystem(
             python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
         : new HostTargetSystem(
             python,
             sandbox,
-            context.environment(),
+            resources.environment(),
             new Lazy<>(
-                () -> SystemToolchain.detect(context.environment(), context.hostFileCache())));
+                () -> SystemToolchain.detect(resources.environment(), resources.fileCache())));
   }
 
   /// Returns a target system that builds with the given compilers from conda-forge. If the packages
@@ -69,15 +69,15 @@ public sealed interface TargetSystem
   default TargetSystem withToolchain(
       PinnedToolchain packages,
       CondaToolchainProvider conda,
-      SharedBuildResources context,
+      SharedBuildResources resources,
       SandboxKind sandbox) {
     return packages.spec().isHermetic()
-        ? new HermeticTargetSystem(packages, conda, context, sandbox)
+        ? new HermeticTargetSystem(packages, conda, resources, sandbox)
         : new PinnedCompilerTargetSystem(
             this,
             packages,
             conda,
-            new CondaPinValidator(context.store(), conda, python().markers()));
+            new CondaPinValidator(resources.store(), conda, python().markers()));
   }
 
   /// Returns the interpreter that the wheels are built for.
@@ -121,7 +121,7 @@ public sealed interface TargetSystem
   /// Returns an object that upgrades the compilers and libraries pinned for one package. Only
   /// `--hermetic` builds have such pins, so the default implementation returns empty.
   default Optional<CondaPinUpgrader> pinUpgrader(
-      CondaPackageUpgradeFilter scope,
+      CondaPackageUpgradeFilter upgradeFilter,
       LockedPackage entry,
       SourcePackage source,
       ProgressListener listener) {
@@ -190,7 +190,7 @@ public sealed interface TargetSystem
   /// Returns the compilers and libraries installed on the build machine, which may be a remote
   /// worker. Returns `NONE` if builds get their compilers from a separate root file system, such as
   /// a container image.
-  default SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
+  default SystemToolchain unpinnedTools(Optional<RemoteBuildClient> remoteClient) {
     return SystemToolchain.NONE;
   }
 
@@ -233,7 +233,7 @@ public sealed interface TargetSystem
                 .flatMap(name ->
                     Stream.concat(
                         Stream.of(name),
-                        libraries(source.pins()).listCondaLibraries(name).stream())))
+                        libraryInspector(source.pins()).listCondaLibraries(name).stream())))
         .map(name -> name.replaceFirst("\\.so\\b.*", ""))
         .flatMap(stem -> Stream.of(stem + ".so*", stem + "-[0-9]*.so*"))
         .distinct()
@@ -243,7 +243,7 @@ public sealed interface TargetSystem
   /// Returns an inspector for the native libraries in a build's file system.
   ///
   /// @param pins selects the additional conda packages to install in that file system
-  default SystemLibraryInspector libraries(PackagePins pins) {
+  default SystemLibraryInspector libraryInspector(PackagePins pins) {
     return new SystemLibraryInspector(
         rootfs(pins)
             .<ProgramRunner>map(rootfs -> rootfs)
@@ -264,7 +264,7 @@ public sealed interface TargetSystem
 
   /// Detects which Linux distribution the builds run on, and returns its table of package names.
   /// The table is used for hints such as `apt install zlib1g-dev`.
-  default DistroPackageLookup packageNames() {
+  default DistroPackageLookup distroPackageLookup() {
     return DistroPackageLookup.detect(
         path -> rootfs().map(rootfs -> rootfs.rootfs().resolve(path)).orElse(Path.of(path)));
   }

@@ -47,6 +47,8 @@ public final class DependencyFileFinder {
 
   /// Finds the project's main dependency file, such as `uv.lock` or `requirements.txt`. Ignores the
   /// lower-priority files `pdm.lock` and `Pipfile.lock`.
+  ///
+  /// `asaman build` reads this file even if the folder is itself a buildable project.
   public static Optional<Path> findPreferred(Path project) {
     return findFirstLock(
             project, precedence -> precedence != LockFileAdapter.Precedence.AFTER_REQUIREMENTS)
@@ -67,9 +69,9 @@ public final class DependencyFileFinder {
   private static Optional<Path> findFirstLock(
       Path project, Predicate<LockFileAdapter.Precedence> filter) {
     return PackageManager.lockAdapters()
-        .filter(format -> filter.test(format.precedence()))
+        .filter(adapter -> filter.test(adapter.precedence()))
         .sorted(Comparator.comparing(LockFileAdapter::precedence))
-        .map(format -> project.resolve(format.lockName()))
+        .map(adapter -> project.resolve(adapter.lockName()))
         .filter(FileAccessTracker::isRegularFile)
         .findFirst();
   }

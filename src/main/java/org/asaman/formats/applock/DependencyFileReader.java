@@ -113,7 +113,7 @@ public record DependencyFileReader(
   public ParsedFile parse(Path file, Path baseFolder) {
     List<Problem> problems = new ArrayList<>();
     Optional<ParsedLockFile> lock =
-        PackageManager.detectFormat(file).map(format -> format.readLock(file));
+        PackageManager.detectFormat(file).map(adapter -> adapter.readLock(file));
     return new ParsedFile(
         file,
         lock,
@@ -149,25 +149,25 @@ public record DependencyFileReader(
   /// Filters a file's requirements by group, extra and platform. The result also lists the packages
   /// that were filtered out.
   public SelectionResult selectWithOmissions(ParsedFile parsedFile, List<Problem> problems) {
-    Optional<LockedPackageSelector> lock =
+    Optional<LockedPackageSelector> selector =
         parsedFile
             .lock()
             .map(contents -> new LockedPackageSelector(parsedFile.file(), contents, markers));
     RequirementsFile selectedRequirements = selectRequirements(parsedFile, problems);
     Set<ProjectName> nonIndexPackages =
-        (lock.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
+        (selector.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
             .stream()
                 .filter(line ->
                     !(line.target() instanceof RequirementTarget.Named
                         || line.target() instanceof RequirementTarget.Invalid))
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
-    if (!problems.isEmpty() || (lock.isEmpty() && !selection.forInstall())) {
+    if (!problems.isEmpty() || (selector.isEmpty() && !selection.forInstall())) {
       return new SelectionResult(selectedRequirements, SkippedDependencyReport.NONE, nonIndexPackages);
     }
     return new SelectionResult(
         selectedRequirements,
-        lock.map(parsedLock -> parsedLock.findOmissions(selection, selectedRequirements))
+        selector.map(packageSelector -> packageSelector.findOmissions(selection, selectedRequirements))
             .orElseGet(() ->
                 SkippedDependencyReport.ofMarkers(
                     selectedRequirements.lines().stream()
@@ -177,13 +177,13 @@ public record DependencyFileReader(
         nonIndexPackages);
   }
 
-  /// Returns a made-up path for a lock file that was read from a pipe, because callers detect the
-  /// format by file name. For example, if `/dev/stdin` holds a uv lock file, returns
-  /// `/dev/uv.lock`. Returns all other paths unchanged.
+  /// Returns a made-up path for a lock file that was read from a pipe, because the file name
+  /// decides which package manager's settings apply. For example, if `/dev/stdin` holds a uv lock
+  /// file, returns `/dev/uv.lock`. Returns all other paths unchanged.
   public static Path withStandardLockName(Path file) {
     return PipedInputBuffer.capturedText(file)
         .flatMap(_ -> PackageManager.detectFormat(file))
-        .map(format -> file.resolveSibling(format.lockName()))
+        .map(adapter -> file.resolveSibling(adapter.lockName()))
         .orElse(file);
   }
 
@@ -195,12 +195,12 @@ public record DependencyFileReader(
   /// does not record them.
   public static Optional<VersionSpecifierSet> requiresPython(Path file) {
     return PackageManager.detectFormat(file)
-        .flatMap(format -> format.readLock(file).requiresPython());
+        .flatMap(adapter -> adapter.readLock(file).requiresPython());
   }
 
   /// Returns the Python version that a lock asks for, such as `python_version` in `Pipfile.lock`.
   public static Optional<String> preferredPython(Path file) {
-    return PackageManager.detectFormat(file).flatMap(format -> format.preferredPython(file));
+    return PackageManager.detectFormat(file).flatMap(adapter -> adapter.preferredPython(file));
   }
 
   /// Reads every entry of a lock or requirements file, without filtering by platform, group or
@@ -208,9 +208,9 @@ public record DependencyFileReader(
   ///
   /// The result includes workspace members, and any constraints (`-c`) on the listed packages.
   public static List<RequirementLine> readAllEntries(Path file) {
-    Optional<LockFileAdapter> format = PackageManager.detectFormat(file);
-    if (format.isPresent()) {
-      return format.get().readLock(file).allEntries();
+    Optional<LockFileAdapter> adapter = PackageManager.detectFormat(file);
+    if (adapter.isPresent()) {
+      return adapter.get().readLock(file).allEntries();
     }
     List<Problem> problems = new ArrayList<>();
     Path projectFolder = ProjectDependencyFiles.projectFolderOf(file);

@@ -22,8 +22,8 @@ import org.asaman.formats.toml.TomlTableReader;
 /// A locked package that comes from git, a URL or a path instead of an index. This class handles
 /// all TOML lock formats, because they use nearly the same keys.
 record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Marker> marker) {
-  RequirementLine toRequirement(LockFileReadMode purpose) {
-    if (purpose == LockFileReadMode.BUILD && isFolder()) {
+  RequirementLine toRequirement(LockFileReadMode readMode) {
+    if (readMode == LockFileReadMode.BUILD && isFolder()) {
       return TomlLockEntryParser.workspaceProject(entry, marker);
     }
     Optional<Version> version = TomlLockEntryParser.versionIfValid(entry);
@@ -32,7 +32,7 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
             .or(() ->
                 findFirstString("url").filter(_ -> findStrings("type").anyMatch("git"::equals)));
     Optional<RequirementTarget> buildableTarget =
-        purpose == LockFileReadMode.INSTALL
+        readMode == LockFileReadMode.INSTALL
             ? Optional.empty()
             : gitUrl.isEmpty()
                 ? parseArchive()

@@ -36,16 +36,16 @@ public record GroupAndExtraSelection(
   }
 
   private static GroupAndExtraSelection of(
-      LockFileReadMode purpose, Set<String> groups, Set<String> extras) {
+      LockFileReadMode readMode, Set<String> groups, Set<String> extras) {
     return new GroupAndExtraSelection(
-        purpose == LockFileReadMode.INSTALL,
+        readMode == LockFileReadMode.INSTALL,
         groups,
         extras,
         /* allGroups= */ false,
         /* allExtras= */ false);
   }
 
-  LockFileReadMode purpose() {
+  LockFileReadMode readMode() {
     return forInstall ? LockFileReadMode.INSTALL : LockFileReadMode.BUILD;
   }
 
@@ -63,7 +63,7 @@ public record GroupAndExtraSelection(
         forInstall, groups, extras, allGroups || addAllGroups, allExtras || addAllExtras);
   }
 
-  GroupAndExtraSelection withInstallPurpose() {
+  GroupAndExtraSelection withInstallMode() {
     return toInstall(groups, extras).withAll(allGroups, allExtras);
   }
 
@@ -97,7 +97,8 @@ public record GroupAndExtraSelection(
     return !groups.isEmpty() || !extras.isEmpty();
   }
 
-  /// Returns true if `--all-groups` or `--all-extras` was given.
+  /// Returns true if all groups or all extras are selected. The selection must then cover an
+  /// install of any subset of them.
   public boolean hasAllGroupsOrExtras() {
     return allGroups || allExtras;
   }

@@ -37,10 +37,10 @@ final class LegacyLockFileResolver {
       BiFunction<TomlTableReader, String, List<DependencyEdge>> edges,
       Map<String, String> markers) {
     DependencyWalkResult findReachable(List<DependencyEdge> roots) {
-      LegacyLockFileResolver walker =
+      LegacyLockFileResolver resolver =
           new LegacyLockFileResolver(this, VersionStrategy.HIGHEST);
-      DependencyWalkResult reachable = walker.walk(roots);
-      return walker.needsBacktracking
+      DependencyWalkResult reachable = resolver.walk(roots);
+      return resolver.needsBacktracking
           ? new LegacyLockFileResolver(this, VersionStrategy.ALL).walk(roots)
           : reachable;
     }
@@ -127,7 +127,8 @@ final class LegacyLockFileResolver {
   /// the remaining ones.
   ///
   /// If several versions remain and `pickHighest` is true, returns only the highest. If several
-  /// remain and it is false, returns an empty list and queues the dependency for later.
+  /// remain and it is false, returns an empty list and defers the choice, because later
+  /// dependencies may rule out more versions.
   private List<TomlTableReader> narrowCandidates(
       DependencyEdge edge, List<TomlTableReader> lockedEntries, boolean pickHighest) {
     List<TomlTableReader> remainingEntries =

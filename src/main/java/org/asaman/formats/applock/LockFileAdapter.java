@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Finds and reads the lock file of one package manager, such as `uv.lock` or `poetry.lock`. Also
-/// supplies that tool's commands for use in hints, such as `uv lock`.
+/// Recognizes and reads the lock file of one package manager, such as `uv.lock` or `poetry.lock`.
+/// Also supplies that tool's commands for use in hints, such as `uv sync`.
 public interface LockFileAdapter {
   /// The priority of a lock format, highest first. If a project has several locks or requirements
   /// files, asaman reads the one with the highest priority.
@@ -53,8 +53,9 @@ public interface LockFileAdapter {
     PylockToml.compareWithProject(file, lockCheck);
   }
 
-  /// Returns true if common build backends ignore this kind of lock file. Such a file cannot affect
-  /// the wheel, so it may differ between an sdist and its git repository.
+  /// Returns true if the common build backends are known to ignore this kind of lock file.
+  /// Verification may then accept an sdist whose lock file differs from the one in its git
+  /// repository.
   default boolean isLockIgnoredByBuilds() {
     return false;
   }
@@ -86,8 +87,8 @@ public interface LockFileAdapter {
   /// Returns the commands that run pip, or its equivalent, in the project's environment.
   ///
   /// @param arguments pip's arguments, quoted for a shell and with a leading space
-  List<String> pipCommands(CommandSuggestionInputs shell, String arguments);
+  List<String> pipCommands(CommandSuggestionInputs inputs, String arguments);
 
   /// Returns a shell expression that expands to the path of the project's virtual environment.
-  String environmentExpression(CommandSuggestionInputs shell);
+  String environmentExpression(CommandSuggestionInputs inputs);
 }

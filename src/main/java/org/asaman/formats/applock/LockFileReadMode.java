@@ -4,6 +4,7 @@ package org.asaman.formats.applock;
 enum LockFileReadMode {
   /// The packages will be built from source, so their sdists and sdist hashes are needed.
   BUILD,
-  /// The lock file is read to install its packages, so both wheels and sdists are relevant.
+  /// The packages will be installed, so everything that an installer may use is needed. This
+  /// includes wheels, and sources that asaman cannot build.
   INSTALL
 }

@@ -83,7 +83,7 @@ record LockedPackageSelector(
         displayNames(
                 selection.forInstall()
                     ? selectedRequirements
-                    : select(selection.withInstallPurpose(), new ArrayList<>()))
+                    : select(selection.withInstallMode(), new ArrayList<>()))
             .collect(Collectors.toCollection(HashSet::new));
     List<String> allPackages =
         distinctDependencies(contents.allEntries()).stream()
@@ -142,7 +142,7 @@ record LockedPackageSelector(
   private List<String> findAddedPackages(
       GroupAndExtraSelection widerSelection, Set<String> seenPackages, List<Problem> problems) {
     try {
-      return displayNames(select(widerSelection.withInstallPurpose(), problems))
+      return displayNames(select(widerSelection.withInstallMode(), problems))
           .filter(seenPackages::add)
           .toList();
     } catch (AsamanException e) {

@@ -18,7 +18,8 @@ import org.asaman.formats.requirements.VersionSpecifier;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// A requirement in a normalized form, so that `pyproject.toml` and `uv.lock` can be compared.
+/// A requirement in a normalized form, so that `pyproject.toml` and `uv.lock` can be compared. Only
+/// requirements that apply to the target environment are compared.
 ///
 /// @param section `extra NAME` or `group NAME`; empty for a main dependency
 /// @param name the package name with its extras, such as `httpx[http2]`

@@ -69,11 +69,11 @@ public final class OutdatedLockCheck {
     }
   }
 
-  /// Reads the `pyproject.toml` next to a lock file. Returns empty if `pyproject.toml` is missing
-  /// or overrides dependency versions.
+  /// Reads the `pyproject.toml` next to a lock file. Returns empty if `pyproject.toml` is missing,
+  /// declares no project or overrides dependency versions.
   ///
-  /// As a side effect, disables the outdated-lock check if the result is empty or the project's
-  /// dependencies are `dynamic`.
+  /// If the result is empty or the dependencies are `dynamic`, also records that changes to the
+  /// project may go undetected.
   Optional<PyprojectDependencies> readPyproject(Path lock) {
     Optional<PyprojectDependencies> project =
         PyprojectDependencies.readNextTo(lock).filter(pyproject -> !pyproject.hasOverrides());

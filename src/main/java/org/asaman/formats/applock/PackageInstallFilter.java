@@ -21,8 +21,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// Decides which of the built packages to install. Implements options such as `--no-dev` and
 /// `--package`, with the same meaning as in uv.
 ///
-/// @param selectionOverride the groups and extras given on the command line, which override the
-///   project's settings
+/// @param selectionOverride the groups and extras of this run, if they are only a subset of those
+///   in the project's settings
 /// @param excludedGroups the normalized names of the dependency groups to skip
 /// @param members the workspace members to install; an empty set means all members
 public record PackageInstallFilter(

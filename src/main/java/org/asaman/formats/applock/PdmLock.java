@@ -51,7 +51,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     if (project.isPresent() && !metadata.strings("strategy").contains("inherit_metadata")) {
       return findReachable(project.get(), selectedGroups, markers.get())
           .toRequirements(
-              entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
+              entries, entry -> toRequirement(entry, Optional.empty(), selection.readMode()));
     }
     return TomlLockEntryParser.convertEntries(
         entries,
@@ -65,7 +65,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                           TomlLockEntryParser.evaluateMarker(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
-              ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
+              ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
               : Optional.empty();
         });
   }
@@ -110,8 +110,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         .toList();
   }
 
-  /// Returns the names of the groups and extras that the lock covers. Early PDM locks do not list
-  /// these names, so they are read from `pyproject.toml`.
+  /// Returns the names of the groups and extras that the lock covers. Early PDM locks cover all of
+  /// them without listing them, so the names are then read from `pyproject.toml`.
   private List<String> lockedGroups(Optional<PyprojectDependencies> project) {
     Stream<String> declaredGroups =
         metadata.has("groups")
@@ -141,7 +141,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode readMode) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry::has).findFirst();
     if (sourceKey.isEmpty()) {
@@ -151,7 +151,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
               : metadata.tableOrEmpty("files").tables(name + " " + entry.string("version"));
       return files.isEmpty()
           ? TomlLockEntryParser.pinned(entry, name, List.of(), marker)
-          : TomlLockEntryParser.indexRelease(entry, files, marker, purpose);
+          : TomlLockEntryParser.indexRelease(entry, files, marker, readMode);
     }
     String key = sourceKey.get();
     if (Set.of("url", "path").contains(key)
@@ -159,7 +159,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
             entry.string(key).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
       return TomlLockEntryParser.workspaceProject(entry, marker);
     }
-    return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
+    return new DirectUrlLockEntry(entry, name, marker).toRequirement(readMode);
   }
 
   @Override

@@ -37,14 +37,14 @@ final class PdmLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
-    String runCommand = shell.withProjectOption("pdm run", "-p");
+  public List<String> pipCommands(CommandSuggestionInputs inputs, String arguments) {
+    String runCommand = inputs.withProjectOption("pdm run", "-p");
     return List.of(runCommand + " python -m ensurepip", runCommand + " python -m pip" + arguments);
   }
 
   @Override
-  public String environmentExpression(CommandSuggestionInputs shell) {
-    return ShellTokenizer.quote(shell.project().resolve(".venv"));
+  public String environmentExpression(CommandSuggestionInputs inputs) {
+    return ShellTokenizer.quote(inputs.project().resolve(".venv"));
   }
 
   @Override

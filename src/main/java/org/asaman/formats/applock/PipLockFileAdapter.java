@@ -35,14 +35,14 @@ final class PipLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
+  public List<String> pipCommands(CommandSuggestionInputs inputs, String arguments) {
     // Pass --no-config, because a `no-binary` setting would make uv refuse to install wheels.
     return List.of(
-        shell.hasPip().getAsBoolean() ? "pip" + arguments : "uv pip" + arguments + " --no-config");
+        inputs.hasPip().getAsBoolean() ? "pip" + arguments : "uv pip" + arguments + " --no-config");
   }
 
   @Override
-  public String environmentExpression(CommandSuggestionInputs shell) {
+  public String environmentExpression(CommandSuggestionInputs inputs) {
     return "\"$VIRTUAL_ENV\"";
   }
 

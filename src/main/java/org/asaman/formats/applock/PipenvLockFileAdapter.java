@@ -36,13 +36,13 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
-    return List.of(baseCommand(shell) + " run pip" + arguments);
+  public List<String> pipCommands(CommandSuggestionInputs inputs, String arguments) {
+    return List.of(baseCommand(inputs) + " run pip" + arguments);
   }
 
   @Override
-  public String environmentExpression(CommandSuggestionInputs shell) {
-    return "\"$(" + baseCommand(shell) + " --venv)\"";
+  public String environmentExpression(CommandSuggestionInputs inputs) {
+    return "\"$(" + baseCommand(inputs) + " --venv)\"";
   }
 
   @Override
@@ -61,9 +61,9 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
         .ifPresent(pipfile -> pipfile.dependencies().forEach(lockCheck::checkLocked));
   }
 
-  private static String baseCommand(CommandSuggestionInputs shell) {
-    return shell.isInProject()
+  private static String baseCommand(CommandSuggestionInputs inputs) {
+    return inputs.isInProject()
         ? "pipenv"
-        : "PIPENV_PIPFILE=" + ShellTokenizer.quote(shell.project().resolve("Pipfile")) + " pipenv";
+        : "PIPENV_PIPFILE=" + ShellTokenizer.quote(inputs.project().resolve("Pipfile")) + " pipenv";
   }
 }

@@ -27,8 +27,8 @@ record Pipfile(TomlTableReader root) {
           .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
           .build();
 
-  /// Reads the `Pipfile` in order to check whether `Pipfile.lock` is outdated. If there is no
-  /// `Pipfile`, records that the check is impossible.
+  /// Reads the `Pipfile` next to a `Pipfile.lock` or `pylock.toml`, in order to check whether that
+  /// lock is outdated. If there is no `Pipfile`, records that the check is impossible.
   static Optional<Pipfile> readForCheck(Path lock, OutdatedLockCheck lockCheck) {
     lockCheck.setManifestName("Pipfile");
     Optional<Pipfile> pipfile = readNextTo(lock);

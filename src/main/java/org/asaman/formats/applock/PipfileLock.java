@@ -59,7 +59,7 @@ final class PipfileLock implements ParsedLockFile {
     }
 
     /// Returns the entry's marker, treating conditions such as `'dev' in dependency_groups` as
-    /// true. Pipenv also ignores these conditions.
+    /// true. Pipenv also ignores these conditions, and selects by the entry's category instead.
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
@@ -187,7 +187,7 @@ final class PipfileLock implements ParsedLockFile {
     return convertEntries(entry ->
         (entry.group().equals(DEFAULT_GROUP) || mappedSelection.hasGroup(entry.group()))
                 && entry.marker().map(marker -> marker.evaluate(markers.get())).orElse(true)
-            ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
+            ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
             : Optional.empty());
   }
 
@@ -234,7 +234,7 @@ final class PipfileLock implements ParsedLockFile {
   }
 
   private RequirementLine toRequirement(
-      Entry entry, Optional<Marker> marker, LockFileReadMode purpose) {
+      Entry entry, Optional<Marker> marker, LockFileReadMode readMode) {
     ProjectName name = ProjectName.of(entry.name());
     Optional<String> sourceKey =
         DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
@@ -260,7 +260,7 @@ final class PipfileLock implements ParsedLockFile {
         .flatMap(entry::text)
         .filter(path ->
             TomlLockEntryParser.isWorkspaceProjectPath(path, editable)
-                || (purpose == LockFileReadMode.BUILD
+                || (readMode == LockFileReadMode.BUILD
                     && !path.contains("://")
                     && DirectUrlLockEntry.parseArchive(path, file, name, marker).isEmpty()))
         .isPresent()) {
@@ -273,7 +273,7 @@ final class PipfileLock implements ParsedLockFile {
                   .flatMap(location -> LocalProjectFolder.resolve(location, editable, file))));
     }
     Optional<RequirementTarget> buildableTarget =
-        purpose == LockFileReadMode.INSTALL
+        readMode == LockFileReadMode.INSTALL
             ? Optional.empty()
             : entry
                 .text(sourceKey.get())

@@ -95,7 +95,7 @@ record PoetryLock(
                               : TomlLockEntryParser.evaluateMarker(
                                   entry, marker.get(), markers.get(), selectedExtras)));
           return isNeeded
-              ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
+              ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
               : Optional.empty();
         });
   }
@@ -118,7 +118,7 @@ record PoetryLock(
                 reachable.entries().contains(entry)
                         && (!entry.isTrue("optional")
                             || extraPackages.contains(entry.parseRequired("name", ProjectName::of)))
-                    ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
+                    ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
                     : Optional.empty());
     return Stream.concat(requirements.stream(), reachable.invalidEntries().stream()).toList();
   }
@@ -163,7 +163,7 @@ record PoetryLock(
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode readMode) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.optionalString("type").orElse("");
@@ -173,11 +173,11 @@ record PoetryLock(
       return TomlLockEntryParser.workspaceProject(entry, marker);
     }
     if (DIRECT_SOURCE_TYPES.contains(type)) {
-      return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
+      return new DirectUrlLockEntry(entry, name, marker).toRequirement(readMode);
     }
     return TomlLockEntryParser.withIndex(
         LockedPackageIndex.of(source.optionalString("url"), source.optionalString("reference")),
-        TomlLockEntryParser.indexRelease(entry, filesOf(entry, name), marker, purpose));
+        TomlLockEntryParser.indexRelease(entry, filesOf(entry, name), marker, readMode));
   }
 
   /// Returns the wheels and sdists of a locked package. Old locks (format 1.x) put all versions of

@@ -36,13 +36,13 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
-    return List.of(baseCommand(shell) + " run pip" + arguments);
+  public List<String> pipCommands(CommandSuggestionInputs inputs, String arguments) {
+    return List.of(baseCommand(inputs) + " run pip" + arguments);
   }
 
   @Override
-  public String environmentExpression(CommandSuggestionInputs shell) {
-    return "\"$(" + baseCommand(shell) + " env info --path)\"";
+  public String environmentExpression(CommandSuggestionInputs inputs) {
+    return "\"$(" + baseCommand(inputs) + " env info --path)\"";
   }
 
   @Override
@@ -65,7 +65,7 @@ final class PoetryLockFileAdapter implements LockFileAdapter {
     return Optional.of("poetry-repository-" + indexName);
   }
 
-  private static String baseCommand(CommandSuggestionInputs shell) {
-    return shell.withProjectOption("poetry", "-P");
+  private static String baseCommand(CommandSuggestionInputs inputs) {
+    return inputs.withProjectOption("poetry", "-P");
   }
 }

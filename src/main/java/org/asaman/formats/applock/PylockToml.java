@@ -54,7 +54,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
               || (!selection.forInstall()
                   && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
             return TomlLockEntryParser.convertWithMarker(
-                entry, marker, markers, () -> toRequirement(entry, marker, selection.purpose()));
+                entry, marker, markers, () -> toRequirement(entry, marker, selection.readMode()));
           }
           boolean isNeeded =
               selection.hasAllGroupsOrExtras()
@@ -63,7 +63,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
                   : TomlLockEntryParser.evaluateMarker(
                       entry, marker.get(), markers.get(), extrasAndGroups);
           return isNeeded
-              ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
+              ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
               : Optional.empty();
         });
   }
@@ -84,7 +84,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode purpose) {
+      TomlTableReader entry, Optional<Marker> marker, LockFileReadMode readMode) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     List<TomlTableReader> sdist = entry.optionalTable("sdist").stream().toList();
     List<TomlTableReader> files =
@@ -102,9 +102,9 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
       return TomlLockEntryParser.workspaceProject(entry, marker);
     }
     if (files.isEmpty()) {
-      return purpose == LockFileReadMode.BUILD && entry.has("archive")
+      return readMode == LockFileReadMode.BUILD && entry.has("archive")
           ? toArchiveRequirement(entry.table("archive"), name, marker)
-          : new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
+          : new DirectUrlLockEntry(entry, name, marker).toRequirement(readMode);
     }
     return TomlLockEntryParser.withIndex(
         LockedPackageIndex.of(entry.optionalString("index"), Optional.empty()),
@@ -113,11 +113,11 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
             name,
             files,
             file ->
-                purpose == LockFileReadMode.INSTALL || sdist.contains(file)
+                readMode == LockFileReadMode.INSTALL || sdist.contains(file)
                     ? requireStrongHashes(file, name)
                     : readStrongHashes(file),
             marker,
-            purpose));
+            readMode));
   }
 
   private static List<Hash> requireStrongHashes(TomlTableReader file, ProjectName name) {

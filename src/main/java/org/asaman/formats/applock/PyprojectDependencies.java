@@ -130,7 +130,7 @@ record PyprojectDependencies(TomlTableReader root) {
   /// `[tool.pdm]`.
   private Stream<PyprojectToolSection> toolSections() {
     return PackageManager.lockAdapters()
-        .map(format -> format.pyprojectSection(root))
+        .map(adapter -> adapter.pyprojectSection(root))
         .sorted(Comparator.comparing(PyprojectToolSection::precedesStandardGroups).reversed());
   }
 }

@@ -79,7 +79,7 @@ final class TomlLockEntryParser {
   }
 
   /// Applies `namesOf` to each lock file entry, and returns the distinct names. Skips malformed
-  /// entries instead of throwing, because they may belong to packages that are never used.
+  /// entries, which are reported later if their packages are selected.
   static List<String> collectNames(
       List<TomlTableReader> entries, Function<TomlTableReader, List<String>> namesOf) {
     return entries.stream()
@@ -153,9 +153,9 @@ final class TomlLockEntryParser {
       TomlTableReader entry,
       List<TomlTableReader> files,
       Optional<Marker> marker,
-      LockFileReadMode purpose) {
+      LockFileReadMode readMode) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
-    return pinnedWithFiles(entry, name, files, TomlLockEntryParser::readHash, marker, purpose);
+    return pinnedWithFiles(entry, name, files, TomlLockEntryParser::readHash, marker, readMode);
   }
 
   private static List<Hash> readHash(TomlTableReader file) {
@@ -197,7 +197,7 @@ final class TomlLockEntryParser {
       List<TomlTableReader> files,
       Function<TomlTableReader, List<Hash>> hashesOf,
       Optional<Marker> marker,
-      LockFileReadMode purpose) {
+      LockFileReadMode readMode) {
     List<LockedFile> lockedFiles = new ArrayList<>();
     for (TomlTableReader file : files) {
       for (String fileName : fileNames(file)) {
@@ -212,7 +212,7 @@ final class TomlLockEntryParser {
         pinned(
             entry,
             name,
-            (purpose == LockFileReadMode.INSTALL || sdists.isEmpty() ? lockedFiles : sdists)
+            (readMode == LockFileReadMode.INSTALL || sdists.isEmpty() ? lockedFiles : sdists)
                 .stream().map(LockedFile::hash).distinct().toList(),
             marker);
     return new RequirementLine(

@@ -35,7 +35,7 @@ final class UvDependencyWalker {
   private final Set<String> activeItems = new HashSet<>();
 
   /// True if the enabled extras and groups may conflict with each other, as with `--all-extras`. A
-  /// dependency is then included if any combination of them satisfies its marker.
+  /// dependency is then included if any conflict-free combination of them satisfies its marker.
   private boolean selectionMayConflict;
 
   UvDependencyWalker(UvLock lock, Map<String, String> markers, GroupAndExtraSelection selection) {

@@ -22,8 +22,10 @@ import org.asaman.formats.toml.TomlTableReader;
 /// A parsed `uv.lock`.
 ///
 /// @param members the workspace members; empty if `uv.lock` does not list them
-/// @param rootGroups the dependency groups of the workspace root, which need not be a member itself
-/// @param isMemberSubset true if the user selected specific workspace members with `--package`
+/// @param rootGroups the dependency groups of a workspace root that is not a project. With
+///   `--package`, holds the root's groups even if it is a project
+/// @param isMemberSubset true if only specific workspace members are selected, as with `--package`
+/// @param requirementCache the entries parsed so far; one run selects from the lock many times
 record UvLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
@@ -34,7 +36,7 @@ record UvLock(
     implements ParsedLockFile {
   private static final Set<String> FOLDER_SOURCE_KEYS = Set.of("editable", "virtual", "directory");
 
-  record CacheKey(TomlTableReader entry, LockFileReadMode purpose) {}
+  record CacheKey(TomlTableReader entry, LockFileReadMode readMode) {}
 
   static UvLock of(TomlTableReader root) {
     long version = root.optionalNumber("version").orElse(0);
@@ -76,7 +78,7 @@ record UvLock(
     selection.requireKnownNames(root.file(), optionalGroups(), optionalExtras());
     return new UvDependencyWalker(this, markers.get(), selection)
         .findReachable()
-        .toRequirements(entries, entry -> toRequirement(entry, selection.purpose()));
+        .toRequirements(entries, entry -> toRequirement(entry, selection.readMode()));
   }
 
   @Override
@@ -218,12 +220,12 @@ record UvLock(
     return !sourceKeys.isEmpty() && FOLDER_SOURCE_KEYS.containsAll(sourceKeys);
   }
 
-  private RequirementLine toRequirement(TomlTableReader entry, LockFileReadMode purpose) {
+  private RequirementLine toRequirement(TomlTableReader entry, LockFileReadMode readMode) {
     return requirementCache.computeIfAbsent(
-        new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
+        new CacheKey(entry, readMode), _ -> parseRequirement(entry, readMode));
   }
 
-  private static RequirementLine parseRequirement(TomlTableReader entry, LockFileReadMode purpose) {
+  private static RequirementLine parseRequirement(TomlTableReader entry, LockFileReadMode readMode) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
     // A dependency in a local folder has no published wheel or sdist, so treat it like a workspace
@@ -232,11 +234,11 @@ record UvLock(
       return TomlLockEntryParser.workspaceProject(entry, Optional.empty());
     }
     if (!source.has("registry")) {
-      return new DirectUrlLockEntry(entry, name, Optional.empty()).toRequirement(purpose);
+      return new DirectUrlLockEntry(entry, name, Optional.empty()).toRequirement(readMode);
     }
     List<TomlTableReader> files = new ArrayList<>(entry.optionalTable("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
-    if (purpose == LockFileReadMode.BUILD) {
+    if (readMode == LockFileReadMode.BUILD) {
       // `uv.lock` has no hashes for `--find-links` files, so `requireHash` below would throw. Drop
       // these entries, because the user may still build the package by passing `--no-hash`.
       boolean sdistLacksHash = entry.has("sdist") && !entry.table("sdist").has("hash");
@@ -245,7 +247,7 @@ record UvLock(
     return TomlLockEntryParser.withIndex(
         LockedPackageIndex.of(source.optionalString("registry"), Optional.empty()),
         TomlLockEntryParser.pinnedWithFiles(
-            entry, name, files, file -> requireHash(file, name), Optional.empty(), purpose));
+            entry, name, files, file -> requireHash(file, name), Optional.empty(), readMode));
   }
 
   private static List<Hash> requireHash(TomlTableReader file, ProjectName name) {

@@ -39,18 +39,18 @@ final class UvLockFileAdapter implements LockFileAdapter {
   }
 
   @Override
-  public List<String> pipCommands(CommandSuggestionInputs shell, String arguments) {
-    String venv = environmentExpression(shell);
+  public List<String> pipCommands(CommandSuggestionInputs inputs, String arguments) {
+    String venv = environmentExpression(inputs);
     // Pass --no-config, because a `no-binary` setting would make uv refuse to install wheels.
     String pipCommand = "uv pip" + arguments + " --no-config --python " + venv;
-    return Files.exists(venvPath(shell))
+    return Files.exists(venvPath(inputs))
         ? List.of(pipCommand)
-        : List.of("uv venv --python " + shell.pythonVersion().get() + " " + venv, pipCommand);
+        : List.of("uv venv --python " + inputs.pythonVersion().get() + " " + venv, pipCommand);
   }
 
   @Override
-  public String environmentExpression(CommandSuggestionInputs shell) {
-    return ShellTokenizer.quote(venvPath(shell));
+  public String environmentExpression(CommandSuggestionInputs inputs) {
+    return ShellTokenizer.quote(venvPath(inputs));
   }
 
   @Override
@@ -81,10 +81,10 @@ final class UvLockFileAdapter implements LockFileAdapter {
     return new UvPyprojectSection(pyproject);
   }
 
-  private static Path venvPath(CommandSuggestionInputs shell) {
-    return shell
+  private static Path venvPath(CommandSuggestionInputs inputs) {
+    return inputs
         .project()
-        .resolve(shell.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
+        .resolve(inputs.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
   }
 
   private record UvPyprojectSection(TomlTableReader pyproject) implements PyprojectToolSection {

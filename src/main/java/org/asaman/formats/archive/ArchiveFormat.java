@@ -57,20 +57,20 @@ enum ArchiveFormat {
 
   /// Returns the decompressed content of a gzip, bzip2 or xz file. Reading fails if any bytes
   /// follow the first compressed stream.
-  InputStream decompress(InputStream file, ArchiveValidationRules context) {
-    InputStream compressed = new SizeLimitedInputStream(file, Long.MAX_VALUE, context);
+  InputStream decompress(InputStream file, ArchiveValidationRules rules) {
+    InputStream compressed = new SizeLimitedInputStream(file, Long.MAX_VALUE, rules);
     try {
       return switch (this) {
         case GZIP -> new StrictGzipInputStream(compressed);
         case BZIP2 -> rejectTrailingBytes(new BZip2CompressorInputStream(compressed), compressed);
         case XZ ->
             rejectTrailingBytes(
-                new SingleXZInputStream(compressed, MAX_XZ_MEMORY_KIB, limitAllocations(context)),
+                new SingleXZInputStream(compressed, MAX_XZ_MEMORY_KIB, limitAllocations(rules)),
                 compressed);
         case ZIP -> throw new IllegalStateException("a zip file is no stream");
       };
     } catch (IOException e) {
-      throw SizeLimitedInputStream.translateReadError(context, e);
+      throw SizeLimitedInputStream.translateReadError(rules, e);
     }
   }
 
@@ -79,15 +79,15 @@ enum ArchiveFormat {
   ///
   /// A normal archive requests about as much memory as it unpacks to, so the limit is based on
   /// `maxUnpackedBytes`.
-  private static ArrayCache limitAllocations(ArchiveValidationRules context) {
+  private static ArrayCache limitAllocations(ArchiveValidationRules rules) {
     return new ArrayCache() {
       private long allocatedBytes = -1024L * MAX_XZ_MEMORY_KIB;
 
       @Override
       public byte[] getByteArray(int size, boolean fillWithZeros) {
         allocatedBytes += size;
-        context.rejectIf(
-            allocatedBytes > context.limits().maxUnpackedBytes(),
+        rules.rejectIf(
+            allocatedBytes > rules.limits().maxUnpackedBytes(),
             "",
             "has more xz blocks than its content can need");
         return new byte[size];

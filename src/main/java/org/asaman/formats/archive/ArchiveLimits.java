@@ -34,7 +34,8 @@ public record ArchiveLimits(long maxUnpackedBytes, int maxMembers, long maxCompr
         : maxUnpackedBytes;
   }
 
-  /// Returns the limit on the combined length of all paths in an archive.
+  /// Returns the limit on the combined length of all paths, which allows 1 KiB per member on
+  /// average.
   long maxTotalPathBytes() {
     return maxMembers * 1024L;
   }

@@ -36,7 +36,7 @@ final class ArchivePathValidator {
     }
   }
 
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private final Node root = new Node("", MemberType.FOLDER, new HashMap<>());
 
   /// The folder of the previous archive member. Consecutive members are usually in the same folder,
@@ -47,8 +47,8 @@ final class ArchivePathValidator {
   private int nodeCount;
   private long totalPathBytes;
 
-  ArchivePathValidator(ArchiveValidationRules context) {
-    this.context = context;
+  ArchivePathValidator(ArchiveValidationRules rules) {
+    this.rules = rules;
   }
 
   /// Validates an archive member's path, and adds it to the tree of known paths. Adding `a/b.txt`
@@ -61,13 +61,13 @@ final class ArchivePathValidator {
       lastParentPath = path.substring(0, nameStart);
     }
     Node node = getOrCreateChild(lastParent, path, path.substring(nameStart), type);
-    context.rejectIf(node.isExplicit || node.type != type, path, "appears more than once");
+    rules.rejectIf(node.isExplicit || node.type != type, path, "appears more than once");
     node.isExplicit = true;
   }
 
   private Node getOrCreateParent(String path) {
     String[] segments = path.split("/", -1);
-    context.rejectIf(
+    rules.rejectIf(
         segments.length > ArchiveLimits.MAX_PATH_DEPTH,
         path,
         "is nested more than " + ArchiveLimits.MAX_PATH_DEPTH + " folders deep");
@@ -82,23 +82,23 @@ final class ArchivePathValidator {
     checkSegment(path, segment, parent.name.isEmpty());
     if (parent.type != MemberType.FOLDER) {
       String parentType = parent.type.name().toLowerCase(Locale.ROOT);
-      throw context.badArchive(path, "lies under a " + parentType + ", not a folder");
+      throw rules.badArchive(path, "lies under a " + parentType + ", not a folder");
     }
     return parent.children.computeIfAbsent(segment, _ -> createChild(parent, path, segment, type));
   }
 
   private Node createChild(Node parent, String path, String segment, MemberType type) {
-    if (++nodeCount > context.limits().maxMembers()) {
-      throw context.badArchive(
-          path, "is one more than the limit of " + context.limits().maxMembers() + " members");
+    if (++nodeCount > rules.limits().maxMembers()) {
+      throw rules.badArchive(
+          path, "is one more than the limit of " + rules.limits().maxMembers() + " members");
     }
     String foldedName = fold(segment);
     Node collidingNode = parent.childrenByFoldedName.get(foldedName);
     if (collidingNode != null
-        && (context.validationMode() != ArchiveValidationMode.CASE_SENSITIVE_SOURCE
+        && (rules.validationMode() != ArchiveValidationMode.CASE_SENSITIVE_SOURCE
             || type == MemberType.LINK
             || collidingNode.type == MemberType.LINK)) {
-      throw context.badArchive(
+      throw rules.badArchive(
           path, "differs from '" + collidingNode.name + "' only in case or Unicode form");
     }
     Node node =
@@ -113,45 +113,45 @@ final class ArchivePathValidator {
   private void checkLengths(String path) {
     int length = utf8Length(path);
     if (length > ArchiveLimits.MAX_PATH_BYTES) {
-      throw context.badArchive(
+      throw rules.badArchive(
           path.substring(0, Math.min(60, path.length())) + "...",
           "has a name longer than " + ArchiveLimits.MAX_PATH_BYTES + " bytes");
     }
     totalPathBytes += length;
-    if (totalPathBytes > context.limits().maxTotalPathBytes()) {
-      throw context.badArchive(path, "makes all names together longer than the limit");
+    if (totalPathBytes > rules.limits().maxTotalPathBytes()) {
+      throw rules.badArchive(path, "makes all names together longer than the limit");
     }
   }
 
   private void checkSegment(String path, String segment, boolean isFirstSegment) {
     if (segment.isEmpty()) {
-      throw context.badArchive(
+      throw rules.badArchive(
           path,
           path.startsWith("/")
               ? "is an absolute path"
               : path.isEmpty() ? "has no name" : "has an empty part in its name");
     }
-    context.rejectIf(segment.equals(".."), path, "climbs out of its folder with '..'");
-    context.rejectIf(segment.equals("."), path, "has a part '.' in its name");
-    if (context.validationMode() != ArchiveValidationMode.ROOTFS
+    rules.rejectIf(segment.equals(".."), path, "climbs out of its folder with '..'");
+    rules.rejectIf(segment.equals("."), path, "has a part '.' in its name");
+    if (rules.validationMode() != ArchiveValidationMode.ROOTFS
         && isFirstSegment
         && segment.length() > 1
         && segment.charAt(1) == ':'
         && Character.isLetter(segment.charAt(0))) {
-      throw context.badArchive(path, "starts with a drive letter");
+      throw rules.badArchive(path, "starts with a drive letter");
     }
     if (!isPlainAscii(segment) && segment.codePoints().anyMatch(this::isForbidden)) {
-      throw context.badArchive(path, "has a backslash, NUL or control character in its name");
+      throw rules.badArchive(path, "has a backslash, NUL or control character in its name");
     }
     if (utf8Length(segment) > ArchiveLimits.MAX_SEGMENT_BYTES) {
-      throw context.badArchive(
+      throw rules.badArchive(
           path, "has a part longer than " + ArchiveLimits.MAX_SEGMENT_BYTES + " bytes in its name");
     }
   }
 
   private boolean isForbidden(int codePoint) {
     int category = Character.getType(codePoint);
-    return (codePoint == '\\' && context.validationMode() != ArchiveValidationMode.ROOTFS)
+    return (codePoint == '\\' && rules.validationMode() != ArchiveValidationMode.ROOTFS)
         || category == Character.CONTROL
         || category == Character.SURROGATE
         || category == Character.LINE_SEPARATOR
@@ -163,7 +163,7 @@ final class ArchivePathValidator {
   }
 
   private String fold(String name) {
-    return context.validationMode() == ArchiveValidationMode.ROOTFS
+    return rules.validationMode() == ArchiveValidationMode.ROOTFS
         ? name
         : FileNameNormalizer.fold(name);
   }

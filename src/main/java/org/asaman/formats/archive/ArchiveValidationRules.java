@@ -26,10 +26,10 @@ record ArchiveValidationRules(
   ///
   /// The target must stay inside the archive's top-level folder, such as `demo-1.0/`. `..` is
   /// allowed only at the start, because the link's parents are always real folders. In `a/../b`,
-  /// `a` could be a symlink to anywhere.
+  /// `a` could be a symlink to the top-level folder, and `..` would then leave it.
   ///
-  /// If the archive is a root file system, any well-formed target is returned unchanged. Such
-  /// symlinks are resolved as in a `chroot`, and cannot escape.
+  /// If the archive is a root file system, any well-formed target is returned unchanged. Callers
+  /// must resolve such symlinks inside the extracted tree, as `chroot` does.
   String validateLinkTarget(String path, String target) {
     boolean isRootfs = validationMode == ArchiveValidationMode.ROOTFS;
     rejectIf(

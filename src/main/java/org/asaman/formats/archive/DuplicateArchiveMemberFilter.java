@@ -14,12 +14,12 @@ import org.asaman.formats.digest.Digest;
 /// To save time, a file is hashed only when its path repeats. An archive with duplicates must
 /// therefore be read a second time, to hash the first copies too.
 final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private final Map<String, Long> modesByPath = new HashMap<>();
   private final Map<String, Digest> duplicateDigests = new HashMap<>();
 
-  DuplicateArchiveMemberFilter(ArchiveValidationRules context) {
-    this.context = context;
+  DuplicateArchiveMemberFilter(ArchiveValidationRules rules) {
+    this.rules = rules;
   }
 
   /// Returns true if this is the first archive member with this path.
@@ -62,6 +62,6 @@ final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
   }
 
   private void requireEqual(String path, boolean equal) {
-    context.rejectIf(!equal, path, "appears more than once, with other bytes or another mode");
+    rules.rejectIf(!equal, path, "appears more than once, with other bytes or another mode");
   }
 }

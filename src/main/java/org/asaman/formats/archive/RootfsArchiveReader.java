@@ -21,7 +21,7 @@ public final class RootfsArchiveReader {
   /// Passes each member of a plain or compressed tar archive to `sink`. Throws as soon as the
   /// archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    ArchiveValidationRules context =
+    ArchiveValidationRules rules =
         new ArchiveValidationRules(archive.toString(), ArchiveValidationMode.ROOTFS, limits);
     try (FileChannel channel = FileChannel.open(archive);
         InputStream file = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16)) {
@@ -30,14 +30,14 @@ public final class RootfsArchiveReader {
         return; // The archive is empty, which is valid for a container image layer.
       }
       if (TarHeader.looksLikeTar(firstBlock)) {
-        TarReader.read(file, limits.maxUnpackedBytes(), context, sink);
+        TarReader.read(file, limits.maxUnpackedBytes(), rules, sink);
         return;
       }
       try (InputStream tar =
           ZstdSkippableFrameFilter.hasZstdMagic(firstBlock)
-              ? new ZstdDecompressor(file, context)
-              : detectCompression(firstBlock, archive).decompress(file, context)) {
-        TarReader.read(tar, limits.maxUnpackedBytesFor(channel.size()), context, sink);
+              ? new ZstdDecompressor(file, rules)
+              : detectCompression(firstBlock, archive).decompress(file, rules)) {
+        TarReader.read(tar, limits.maxUnpackedBytesFor(channel.size()), rules, sink);
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);
@@ -48,9 +48,9 @@ public final class RootfsArchiveReader {
   public static void readTarStream(
       InputStream archive, String displayName, ArchiveLimits limits, ArchiveMemberSink sink)
       throws IOException {
-    ArchiveValidationRules context =
+    ArchiveValidationRules rules =
         new ArchiveValidationRules(displayName, ArchiveValidationMode.ROOTFS, limits);
-    TarReader.read(archive, limits.maxUnpackedBytes(), context, sink);
+    TarReader.read(archive, limits.maxUnpackedBytes(), rules, sink);
   }
 
   private static ArchiveFormat detectCompression(ByteBuffer firstBlock, Path archive) {

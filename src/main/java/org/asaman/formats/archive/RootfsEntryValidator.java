@@ -6,14 +6,14 @@ import java.io.InputStream;
 /// Validates the entries of a root file system that is stored as a directory, and passes them to an
 /// [ArchiveMemberSink]. Applies the same path, symlink and size checks as for a tar archive.
 public final class RootfsEntryValidator {
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private final ArchivePathValidator pathValidator;
   private final ArchiveMemberSink sink;
   private long remainingBytes;
 
   public RootfsEntryValidator(String displayName, ArchiveLimits limits, ArchiveMemberSink sink) {
-    this.context = new ArchiveValidationRules(displayName, ArchiveValidationMode.ROOTFS, limits);
-    this.pathValidator = new ArchivePathValidator(context);
+    this.rules = new ArchiveValidationRules(displayName, ArchiveValidationMode.ROOTFS, limits);
+    this.pathValidator = new ArchivePathValidator(rules);
     this.sink = sink;
     this.remainingBytes = limits.maxUnpackedBytes();
   }
@@ -30,17 +30,17 @@ public final class RootfsEntryValidator {
     pathValidator.add(path, ArchivePathValidator.MemberType.FILE);
     remainingBytes -= size;
     if (remainingBytes < 0) {
-      throw context.badArchive(
+      throw rules.badArchive(
           path,
           "makes all files larger than the limit of "
-              + context.limits().maxUnpackedBytes()
+              + rules.limits().maxUnpackedBytes()
               + " bytes");
     }
-    sink.file(path, executable, new SizeLimitedInputStream(content, size, context));
+    sink.file(path, executable, new SizeLimitedInputStream(content, size, rules));
   }
 
   public void symlink(String path, String target) {
     pathValidator.add(path, ArchivePathValidator.MemberType.LINK);
-    sink.symlink(path, context.validateLinkTarget(path, target));
+    sink.symlink(path, rules.validateLinkTarget(path, target));
   }
 }

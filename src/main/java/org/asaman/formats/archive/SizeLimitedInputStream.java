@@ -8,13 +8,13 @@ import java.util.concurrent.CancellationException;
 /// damaged archive.
 final class SizeLimitedInputStream extends BulkReadInputStream {
   private final InputStream in;
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private long remainingBytes;
 
-  SizeLimitedInputStream(InputStream in, long maxBytes, ArchiveValidationRules context) {
+  SizeLimitedInputStream(InputStream in, long maxBytes, ArchiveValidationRules rules) {
     this.in = in;
     this.remainingBytes = maxBytes;
-    this.context = context;
+    this.rules = rules;
   }
 
   @Override
@@ -23,10 +23,10 @@ final class SizeLimitedInputStream extends BulkReadInputStream {
     try {
       n = in.read(bytes, offset, length);
     } catch (IOException e) {
-      throw translateReadError(context, e);
+      throw translateReadError(rules, e);
     }
     remainingBytes -= Math.max(n, 0);
-    context.rejectIf(remainingBytes < 0, "", "expands past the limit for an archive of this size");
+    rules.rejectIf(remainingBytes < 0, "", "expands past the limit for an archive of this size");
     return n;
   }
 
@@ -35,12 +35,12 @@ final class SizeLimitedInputStream extends BulkReadInputStream {
     in.close();
   }
 
-  static RuntimeException translateReadError(ArchiveValidationRules context, IOException e) {
+  static RuntimeException translateReadError(ArchiveValidationRules rules, IOException e) {
     if (Thread.currentThread().isInterrupted()) {
       return new CancellationException("interrupted while reading an archive");
     }
     String reason = e.getMessage();
-    return context.badArchive(
+    return rules.badArchive(
         "is damaged or cut short" + (reason == null || reason.isBlank() ? "" : ": " + reason));
   }
 }

@@ -25,32 +25,32 @@ public final class SourceArchiveReader {
         sink);
   }
 
-  private static void read(Path archive, ArchiveValidationRules context, ArchiveMemberSink sink) {
-    DuplicateArchiveMemberFilter duplicateFilter = new DuplicateArchiveMemberFilter(context);
-    readOnce(archive, context, sink, duplicateFilter);
+  private static void read(Path archive, ArchiveValidationRules rules, ArchiveMemberSink sink) {
+    DuplicateArchiveMemberFilter duplicateFilter = new DuplicateArchiveMemberFilter(rules);
+    readOnce(archive, rules, sink, duplicateFilter);
     if (!duplicateFilter.hasNoDuplicates()) {
-      readOnce(archive, context, duplicateFilter, new DuplicateArchiveMemberFilter(context));
+      readOnce(archive, rules, duplicateFilter, new DuplicateArchiveMemberFilter(rules));
     }
   }
 
   private static void readOnce(
       Path archive,
-      ArchiveValidationRules context,
+      ArchiveValidationRules rules,
       ArchiveMemberSink sink,
       DuplicateArchiveMemberFilter duplicateFilter) {
     ZipArchive.requireFile(archive);
     try (FileChannel channel = FileChannel.open(archive)) {
-      ArchiveFormat format = detectFormat(context.archiveName(), channel, context);
+      ArchiveFormat format = detectFormat(rules.archiveName(), channel, rules);
       if (format == ArchiveFormat.ZIP) {
-        readZip(archive, context, sink, duplicateFilter);
+        readZip(archive, rules, sink, duplicateFilter);
         return;
       }
       InputStream compressed = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16);
-      try (InputStream tar = format.decompress(compressed, context)) {
+      try (InputStream tar = format.decompress(compressed, rules)) {
         TarReader.read(
             tar,
-            context.limits().maxUnpackedBytesFor(channel.size()),
-            context,
+            rules.limits().maxUnpackedBytesFor(channel.size()),
+            rules,
             sink,
             Optional.of(duplicateFilter));
       }
@@ -74,10 +74,10 @@ public final class SourceArchiveReader {
   /// Passes each member of an uncompressed tar archive to `sink`.
   public static void readTar(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     ZipArchive.requireFile(archive);
-    ArchiveValidationRules context =
+    ArchiveValidationRules rules =
         new ArchiveValidationRules(archive.toString(), ArchiveValidationMode.SOURCE, limits);
     try (InputStream tar = Files.newInputStream(archive)) {
-      TarReader.read(tar, limits.maxUnpackedBytes(), context, sink);
+      TarReader.read(tar, limits.maxUnpackedBytes(), rules, sink);
     } catch (IOException e) {
       throw AsamanException.unreadable(archive, e);
     }
@@ -86,19 +86,19 @@ public final class SourceArchiveReader {
   /// Detects the format from the magic number. Throws if it does not match the file name, or if the
   /// file can be read as both tar and ZIP.
   private static ArchiveFormat detectFormat(
-      String fileName, FileChannel channel, ArchiveValidationRules context) throws IOException {
+      String fileName, FileChannel channel, ArchiveValidationRules rules) throws IOException {
     ArchiveFormat expectedFormat =
         ArchiveFormat.fromFileName(fileName)
             .orElseThrow(() ->
-                context.badArchive(
+                rules.badArchive(
                     "is not a source archive by its name; one of "
                         + ArchiveFormat.allSuffixes()
                         + " is needed"));
     ByteBuffer firstBlock = TarHeader.readFirstBlock(channel);
     ArchiveFormat actualFormat =
         ArchiveFormat.fromMagicNumber(firstBlock)
-            .orElseThrow(() -> context.badArchive("is not " + expectedFormat.description));
-    context.rejectIf(
+            .orElseThrow(() -> rules.badArchive("is not " + expectedFormat.description));
+    rules.rejectIf(
         actualFormat != expectedFormat,
         "",
         "is " + actualFormat.description + " in spite of its name");
@@ -106,23 +106,23 @@ public final class SourceArchiveReader {
         actualFormat == ArchiveFormat.ZIP
             ? TarHeader.looksLikeTar(firstBlock)
             : ZipEndRecord.isPresentIn(ZipEndRecord.readTail(channel));
-    context.rejectIf(isPolyglot, "", "can be read as a tar and as a zip archive");
+    rules.rejectIf(isPolyglot, "", "can be read as a tar and as a zip archive");
     return actualFormat;
   }
 
   private static void readZip(
       Path file,
-      ArchiveValidationRules context,
+      ArchiveValidationRules rules,
       ArchiveMemberSink sink,
       DuplicateArchiveMemberFilter duplicateFilter)
       throws IOException {
-    try (ZipArchive archive = ZipArchive.openAllowingDuplicates(file, context)) {
+    try (ZipArchive archive = ZipArchive.openAllowingDuplicates(file, rules)) {
       for (ZipMember member : archive.members()) {
         try (InputStream content = archive.read(member)) {
           if (member.isDirectory()) {
             sink.directory(member.name());
           } else if (member.isSymlink()) {
-            sink.symlink(member.name(), readLinkTarget(member, content, context));
+            sink.symlink(member.name(), readLinkTarget(member, content, rules));
           } else if (duplicateFilter.isFirstOccurrence(
               member.name(), (long) member.createSystem() << 32 | member.mode(), content)) {
             sink.file(member.name(), member.isExecutable(), content);
@@ -134,14 +134,14 @@ public final class SourceArchiveReader {
   }
 
   private static String readLinkTarget(
-      ZipMember member, InputStream content, ArchiveValidationRules context) throws IOException {
+      ZipMember member, InputStream content, ArchiveValidationRules rules) throws IOException {
     if (member.size() > ArchiveLimits.MAX_PATH_BYTES) {
-      throw context.badArchive(member.name(), "is a link with a target that is too long");
+      throw rules.badArchive(member.name(), "is a link with a target that is too long");
     }
     String target =
         TarHeader.decodeUtf8(content.readAllBytes())
             .orElseThrow(
-                () -> context.badArchive(member.name(), "is a link with a malformed target"));
-    return context.validateLinkTarget(member.name(), target);
+                () -> rules.badArchive(member.name(), "is a link with a malformed target"));
+    return rules.validateLinkTarget(member.name(), target);
   }
 }

@@ -22,7 +22,7 @@ final class TarExtendedHeaderParser {
   private static final Pattern RECORD_PREFIX_PATTERN = Pattern.compile("([0-9]{1,7}) ([^=]++)=");
   private static final int MAX_METADATA_VALUE_BYTES = 100;
 
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private final Set<Character> seenTypes = new HashSet<>();
 
   /// The values that replace fields of the next tar header, by PAX keyword such as `path` or
@@ -31,8 +31,8 @@ final class TarExtendedHeaderParser {
 
   private String formatSuffix = "";
 
-  TarExtendedHeaderParser(ArchiveValidationRules context) {
-    this.context = context;
+  TarExtendedHeaderParser(ArchiveValidationRules rules) {
+    this.rules = rules;
   }
 
   boolean isEmpty() {
@@ -41,7 +41,7 @@ final class TarExtendedHeaderParser {
 
   /// Adds an extended header of type `L` (GNU long name), `K` (GNU long link target) or `x` (PAX).
   void add(char type, byte[] content) {
-    context.rejectIf(
+    rules.rejectIf(
         !seenTypes.add(type), "", "has two extended headers of one kind for one member");
     Map<String, String> records =
         switch (type) {
@@ -51,7 +51,7 @@ final class TarExtendedHeaderParser {
         };
     formatSuffix = type == 'x' ? ", pax " + String.join(" ", records.keySet()) : ", long names";
     records.forEach((key, value) -> {
-      context.rejectIf(overrides.put(key, value) != null, "", "has two long names");
+      rules.rejectIf(overrides.put(key, value) != null, "", "has two long names");
     });
   }
 
@@ -59,7 +59,7 @@ final class TarExtendedHeaderParser {
     return TarHeader.decodeUtf8(content)
         .map(text -> text.endsWith("\0") ? text.substring(0, text.length() - 1) : text)
         .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0)
-        .orElseThrow(() -> context.badArchive("has a malformed long name"));
+        .orElseThrow(() -> rules.badArchive("has a malformed long name"));
   }
 
   /// Parses a PAX header into a map from keyword to value. Each record is `LENGTH KEYWORD=VALUE`
@@ -83,11 +83,11 @@ final class TarExtendedHeaderParser {
                   Arrays.copyOfRange(bytes, prefixMatcher.start(2), prefixMatcher.end(2)))
               .orElseThrow(this::malformedPaxHeader);
       if (key.startsWith("GNU.sparse.") || key.equals("SCHILY.realsize")) {
-        throw context.badArchive("has a sparse file in it");
+        throw rules.badArchive("has a sparse file in it");
       }
       byte[] value = Arrays.copyOfRange(bytes, prefixMatcher.end(), end - 1);
       if (records.put(key, decodeValue(key, value)) != null) {
-        throw context.badArchive("has a PAX header with two values for " + key);
+        throw rules.badArchive("has a PAX header with two values for " + key);
       }
       offset = end;
     }
@@ -103,7 +103,7 @@ final class TarExtendedHeaderParser {
       case "path", "linkpath", "size" ->
           TarHeader.decodeUtf8(value)
               .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0)
-              .orElseThrow(() -> context.badArchive("has a PAX header with a malformed " + key));
+              .orElseThrow(() -> rules.badArchive("has a PAX header with a malformed " + key));
       case "mtime", "uid", "gid", "uname", "gname" ->
           new String(
               value, 0, Math.min(value.length, MAX_METADATA_VALUE_BYTES), StandardCharsets.UTF_8);
@@ -112,7 +112,7 @@ final class TarExtendedHeaderParser {
   }
 
   private AsamanException malformedPaxHeader() {
-    return context.badArchive("has a malformed PAX header");
+    return rules.badArchive("has a malformed PAX header");
   }
 
   /// Returns a copy of `header` with the overrides from the extended headers applied.
@@ -142,11 +142,11 @@ final class TarExtendedHeaderParser {
   ///
   /// A size of 8 GiB or more does not fit in the regular header, so `headerSize` may then be 0.
   private long parseSize(String digits, long headerSize, String memberName) {
-    context.rejectIf(
+    rules.rejectIf(
         !SIZE_PATTERN.matcher(digits).matches(), memberName, "has a malformed PAX size");
     long size = Long.parseLong(digits);
     if (size != headerSize && (size <= MAX_USTAR_SIZE || headerSize != 0)) {
-      throw context.badArchive(memberName, "has a PAX size that differs from its header's");
+      throw rules.badArchive(memberName, "has a PAX size that differs from its header's");
     }
     return size;
   }

@@ -30,36 +30,36 @@ record TarHeader(
   private static final byte[] ZEROS = new byte[BLOCK_SIZE];
   private static final byte[] V7_MAGIC = new byte[8];
 
-  static TarHeader parse(byte[] block, ArchiveValidationRules context) {
+  static TarHeader parse(byte[] block, ArchiveValidationRules rules) {
     if (!hasValidChecksum(block)) {
-      throw context.badArchive("has a tar header with a wrong checksum, or bytes between members");
+      throw rules.badArchive("has a tar header with a wrong checksum, or bytes between members");
     }
     byte[] magic = Arrays.copyOfRange(block, MAGIC_OFFSET, MAGIC_OFFSET + 8);
     boolean isUstar = Arrays.equals(magic, USTAR_MAGIC);
     boolean isV7 = Arrays.equals(magic, V7_MAGIC);
-    context.rejectIf(
+    rules.rejectIf(
         !isUstar && !isV7 && !Arrays.equals(magic, GNU_MAGIC),
         "",
         "has a tar header of an unknown form");
-    String name = parseString(block, 0, 100, "name", context);
-    String prefix = isUstar ? parseString(block, 345, 155, "name", context) : "";
+    String name = parseString(block, 0, 100, "name", rules);
+    String prefix = isUstar ? parseString(block, 345, 155, "name", rules) : "";
     String path = prefix.isEmpty() ? name : prefix + "/" + name;
     TarMemberMetadata metadata =
         new TarMemberMetadata(
-            parseNumber(block, 100, 8, path, "mode", context),
-            String.valueOf(parseNumber(block, 108, 8, path, "user", context)),
-            String.valueOf(parseNumber(block, 116, 8, path, "group", context)),
+            parseNumber(block, 100, 8, path, "mode", rules),
+            String.valueOf(parseNumber(block, 108, 8, path, "user", rules)),
+            String.valueOf(parseNumber(block, 116, 8, path, "group", rules)),
             isV7 ? "" : parseLenientString(block, 265, 32),
             isV7 ? "" : parseLenientString(block, 297, 32),
-            parseMtime(block, path, context),
+            parseMtime(block, path, rules),
             isUstar ? "ustar" : isV7 ? "v7" : "gnu");
-    parseNumber(block, 329, 8, path, "device", context);
-    parseNumber(block, 337, 8, path, "device", context);
+    parseNumber(block, 329, 8, path, "device", rules);
+    parseNumber(block, 337, 8, path, "device", rules);
     return new TarHeader(
         path,
-        parseString(block, 157, 100, "link target", context),
+        parseString(block, 157, 100, "link target", rules),
         (char) (block[156] & 0xff),
-        parseNumber(block, 124, 12, path, "size", context),
+        parseNumber(block, 124, 12, path, "size", rules),
         isV7,
         metadata);
   }
@@ -92,10 +92,10 @@ record TarHeader(
   /// Returns the modification time in seconds since 1970, as text. A negative time gives the text
   /// "before 1970". Negative times are not validated, because other tar tools accept malformed
   /// ones.
-  private static String parseMtime(byte[] block, String path, ArchiveValidationRules context) {
+  private static String parseMtime(byte[] block, String path, ArchiveValidationRules rules) {
     return block[136] == (byte) 0xff
         ? "before 1970"
-        : String.valueOf(parseNumber(block, 136, 12, path, "time", context));
+        : String.valueOf(parseNumber(block, 136, 12, path, "time", rules));
   }
 
   /// Decodes a field up to its first NUL without validation. This is only for informational fields,
@@ -130,7 +130,7 @@ record TarHeader(
   /// Decodes a NUL-padded UTF-8 field. Throws if it is invalid UTF-8 or has data after the first
   /// NUL.
   private static String parseString(
-      byte[] block, int offset, int length, String fieldName, ArchiveValidationRules context) {
+      byte[] block, int offset, int length, String fieldName, ArchiveValidationRules rules) {
     if (isZero(block, offset, length)) {
       return "";
     }
@@ -141,7 +141,7 @@ record TarHeader(
     return decodeUtf8(Arrays.copyOfRange(block, offset, end))
         .filter(text -> text.indexOf(0) < 0)
         .orElseThrow(() ->
-            context.badArchive(
+            rules.badArchive(
                 new String(block, offset, length, StandardCharsets.US_ASCII)
                     .replaceAll("\\x00+$", ""),
                 "has a " + fieldName + " that is not UTF-8, or with bytes after its NUL"));
@@ -167,10 +167,10 @@ record TarHeader(
       int length,
       String memberName,
       String fieldName,
-      ArchiveValidationRules context) {
+      ArchiveValidationRules rules) {
     return parseNumber(block, offset, length)
         .orElseThrow(
-            () -> context.badArchive(memberName, "has a malformed or negative " + fieldName));
+            () -> rules.badArchive(memberName, "has a malformed or negative " + fieldName));
   }
 
   /// Parses a numeric field, or returns empty if it is malformed or negative. The field is either

@@ -18,7 +18,7 @@ final class TarReader {
   private static final int MAX_PAX_HEADER_BYTES = 1 << 20;
 
   private final InputStream in;
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private final ArchiveMemberSink sink;
   private final ArchivePathValidator pathValidator;
   private final Optional<DuplicateArchiveMemberFilter> duplicateFilter;
@@ -32,22 +32,22 @@ final class TarReader {
 
   private TarReader(
       InputStream in,
-      ArchiveValidationRules context,
+      ArchiveValidationRules rules,
       ArchiveMemberSink sink,
       Optional<DuplicateArchiveMemberFilter> duplicateFilter) {
     this.duplicateFilter = duplicateFilter;
     this.in = in;
-    this.context = context;
+    this.rules = rules;
     this.sink = sink;
-    this.pathValidator = new ArchivePathValidator(context);
+    this.pathValidator = new ArchivePathValidator(rules);
   }
 
   /// Passes each member of an uncompressed tar stream to `sink`. Throws if the stream is longer
   /// than `maxBytes`.
   static void read(
-      InputStream tar, long maxBytes, ArchiveValidationRules context, ArchiveMemberSink sink)
+      InputStream tar, long maxBytes, ArchiveValidationRules rules, ArchiveMemberSink sink)
       throws IOException {
-    read(tar, maxBytes, context, sink, Optional.empty());
+    read(tar, maxBytes, rules, sink, Optional.empty());
   }
 
   /// Passes each member of an uncompressed tar stream to `sink`.
@@ -57,20 +57,20 @@ final class TarReader {
   static void read(
       InputStream tar,
       long maxBytes,
-      ArchiveValidationRules context,
+      ArchiveValidationRules rules,
       ArchiveMemberSink sink,
       Optional<DuplicateArchiveMemberFilter> duplicateFilter)
       throws IOException {
     InputStream in =
-        new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, context), 1 << 16);
-    new TarReader(in, context, sink, duplicateFilter).readMembers();
+        new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, rules), 1 << 16);
+    new TarReader(in, rules, sink, duplicateFilter).readMembers();
   }
 
   private void readMembers() throws IOException {
-    TarExtendedHeaderParser extendedHeaders = new TarExtendedHeaderParser(context);
+    TarExtendedHeaderParser extendedHeaders = new TarExtendedHeaderParser(rules);
     byte[] block = readFully(TarHeader.BLOCK_SIZE);
     while (!TarHeader.isZero(block, 0, block.length)) {
-      TarHeader header = TarHeader.parse(block, context);
+      TarHeader header = TarHeader.parse(block, rules);
       switch (header.type()) {
         case 'L', 'K' ->
             extendedHeaders.add(
@@ -79,12 +79,12 @@ final class TarReader {
         case 'g' -> checkGlobalHeader(extendedHeaders.parsePaxRecords(readPaxHeader(header)));
         default -> {
           readMember(extendedHeaders.applyTo(header));
-          extendedHeaders = new TarExtendedHeaderParser(context);
+          extendedHeaders = new TarExtendedHeaderParser(rules);
         }
       }
       block = readFully(TarHeader.BLOCK_SIZE);
     }
-    context.rejectIf(
+    rules.rejectIf(
         !extendedHeaders.isEmpty(), "", "ends with an extended header that belongs to no member");
     requireEndOfArchive();
   }
@@ -94,17 +94,17 @@ final class TarReader {
   private void requireEndOfArchive() throws IOException {
     byte[] bytes = readFully(TarHeader.BLOCK_SIZE);
     for (int n = bytes.length; n >= 0; n = in.read(bytes)) {
-      context.rejectIf(
+      rules.rejectIf(
           !TarHeader.isZero(bytes, 0, n), "", "has bytes after the end of the tar archive");
     }
   }
 
   private void checkGlobalHeader(Map<String, String> records) {
     if (!Collections.disjoint(records.keySet(), Set.of("path", "linkpath", "size"))) {
-      throw context.badArchive("has a global PAX header that names every member alike");
+      throw rules.badArchive("has a global PAX header that names every member alike");
     }
-    int maxMembers = context.limits().maxMembers();
-    context.rejectIf(
+    int maxMembers = rules.limits().maxMembers();
+    rules.rejectIf(
         ++globalHeaderCount > maxMembers,
         "",
         "has more than the limit of " + maxMembers + " members");
@@ -124,16 +124,16 @@ final class TarReader {
       case '2' -> readSymlink(header);
       case '5' -> readDirectory(header);
       case '3', '4', '6' -> skipDevice(header);
-      case 'S' -> throw context.badArchive(header.name(), "is a sparse file");
+      case 'S' -> throw rules.badArchive(header.name(), "is a sparse file");
       default ->
-          throw context.badArchive(
+          throw rules.badArchive(
               header.name(),
               String.format("is a tar member of the unknown type 0x%02x", (int) header.type()));
     }
   }
 
   private void readFile(TarHeader header) throws IOException {
-    context.rejectIf(
+    rules.rejectIf(
         header.name().endsWith("/"), header.name(), "is a file with the name of a folder");
     String path = stripLeadingDotSlash(header.name());
     MemberInputStream content = new MemberInputStream(path, header.size());
@@ -166,7 +166,7 @@ final class TarReader {
     String target = stripLeadingDotSlash(header.linkTarget());
     Long size = fileSizes.get(target);
     if (size == null) {
-      throw context.badArchive(
+      throw rules.badArchive(
           path, "is a hard link to '" + target + "', which is not a regular file before it");
     }
     pathValidator.add(path, ArchivePathValidator.MemberType.FILE);
@@ -174,11 +174,11 @@ final class TarReader {
     // size limit.
     fileSizes.put(path, size);
     totalHardLinkBytes += size;
-    if (totalHardLinkBytes > context.limits().maxUnpackedBytes()) {
-      throw context.badArchive(
+    if (totalHardLinkBytes > rules.limits().maxUnpackedBytes()) {
+      throw rules.badArchive(
           path,
           "makes all hard links larger than the limit of "
-              + context.limits().maxUnpackedBytes()
+              + rules.limits().maxUnpackedBytes()
               + " bytes");
     }
     sink.tarMetadata(path, header.metadata());
@@ -190,12 +190,12 @@ final class TarReader {
     String path = stripLeadingDotSlash(header.name());
     pathValidator.add(path, ArchivePathValidator.MemberType.LINK);
     sink.tarMetadata(path, header.metadata());
-    sink.symlink(path, context.validateLinkTarget(path, header.linkTarget()));
+    sink.symlink(path, rules.validateLinkTarget(path, header.linkTarget()));
   }
 
   private void skipDevice(TarHeader header) {
-    context.rejectIf(
-        context.validationMode() != ArchiveValidationMode.ROOTFS,
+    rules.rejectIf(
+        rules.validationMode() != ArchiveValidationMode.ROOTFS,
         header.name(),
         "is a device or FIFO");
     requireNoContent(header);
@@ -203,7 +203,7 @@ final class TarReader {
   }
 
   private void requireNoContent(TarHeader header) {
-    context.rejectIf(header.size() != 0, header.name(), "is a folder or link with content");
+    rules.rejectIf(header.size() != 0, header.name(), "is a folder or link with content");
   }
 
   private static String stripLeadingDotSlash(String name) {
@@ -218,17 +218,17 @@ final class TarReader {
   /// headers together, are too large. The total matters because callers may keep every member's
   /// metadata in memory.
   private byte[] readPaxHeader(TarHeader header) throws IOException {
-    long maxTotalBytes = Math.max(MAX_PAX_HEADER_BYTES, context.limits().maxTotalPathBytes() / 4);
+    long maxTotalBytes = Math.max(MAX_PAX_HEADER_BYTES, rules.limits().maxTotalPathBytes() / 4);
     totalPaxBytes += header.size();
     if (totalPaxBytes > maxTotalBytes && header.size() <= MAX_PAX_HEADER_BYTES) {
-      throw context.badArchive("has PAX headers of more than " + maxTotalBytes + " bytes together");
+      throw rules.badArchive("has PAX headers of more than " + maxTotalBytes + " bytes together");
     }
     return readExtendedHeader(header, MAX_PAX_HEADER_BYTES);
   }
 
   private byte[] readExtendedHeader(TarHeader header, int maxBytes) throws IOException {
     if (header.size() > maxBytes) {
-      throw context.badArchive(
+      throw rules.badArchive(
           header.name(), "is an extended header longer than " + maxBytes + " bytes");
     }
     byte[] content = readFully((int) header.size());
@@ -238,7 +238,7 @@ final class TarReader {
 
   private void skipPadding(String memberName, long size) throws IOException {
     int length = (int) (-size & (TarHeader.BLOCK_SIZE - 1));
-    context.rejectIf(
+    rules.rejectIf(
         !TarHeader.isZero(readFully(length), 0, length),
         memberName,
         "has hidden bytes after its content");
@@ -246,7 +246,7 @@ final class TarReader {
 
   private byte[] readFully(int length) throws IOException {
     byte[] bytes = new byte[length];
-    context.rejectIf(
+    rules.rejectIf(
         in.readNBytes(bytes, 0, length) < length, "", "is cut short: the tar archive has no end");
     return bytes;
   }
@@ -273,7 +273,7 @@ final class TarReader {
         return length == 0 ? 0 : -1;
       }
       int n = in.read(bytes, offset, (int) Math.min(length, remainingBytes));
-      context.rejectIf(n < 0, path, "is cut short");
+      rules.rejectIf(n < 0, path, "is cut short");
       remainingBytes -= n;
       return n;
     }

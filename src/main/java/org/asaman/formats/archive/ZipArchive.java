@@ -23,16 +23,16 @@ import org.asaman.formats.problem.AsamanException;
 public final class ZipArchive implements AutoCloseable {
   private final Path file;
   private final FileChannel channel;
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private final List<ZipMember> members;
 
   private ZipArchive(
-      Path file, FileChannel channel, ArchiveValidationRules context, boolean allowDuplicates)
+      Path file, FileChannel channel, ArchiveValidationRules rules, boolean allowDuplicates)
       throws IOException {
     this.file = file;
     this.channel = channel;
-    this.context = context;
-    ZipEndRecord endRecord = ZipEndRecord.read(channel, context);
+    this.rules = rules;
+    ZipEndRecord endRecord = ZipEndRecord.read(channel, rules);
     this.members =
         readLocalHeaders(
             readCentralDirectory(endRecord, allowDuplicates), endRecord.directoryOffset());
@@ -73,16 +73,16 @@ public final class ZipArchive implements AutoCloseable {
 
   /// Opens an archive that may contain duplicate files. The caller must check that the copies are
   /// identical.
-  static ZipArchive openAllowingDuplicates(Path file, ArchiveValidationRules context) {
-    return open(file, context, /* allowDuplicates= */ true);
+  static ZipArchive openAllowingDuplicates(Path file, ArchiveValidationRules rules) {
+    return open(file, rules, /* allowDuplicates= */ true);
   }
 
-  private static ZipArchive open(Path file, ArchiveValidationRules context, boolean allowDuplicates) {
+  private static ZipArchive open(Path file, ArchiveValidationRules rules, boolean allowDuplicates) {
     requireFile(file);
     try {
       FileChannel channel = FileChannel.open(file);
       try {
-        return new ZipArchive(file, channel, context, allowDuplicates);
+        return new ZipArchive(file, channel, rules, allowDuplicates);
       } catch (IOException | RuntimeException e) {
         channel.close();
         throw e;
@@ -114,7 +114,7 @@ public final class ZipArchive implements AutoCloseable {
 
   /// Returns true if the archive is meant for a case-sensitive file system.
   public boolean isCaseSensitive() {
-    return context.validationMode() == ArchiveValidationMode.CASE_SENSITIVE_SOURCE;
+    return rules.validationMode() == ArchiveValidationMode.CASE_SENSITIVE_SOURCE;
   }
 
   /// Returns the members in central directory order.
@@ -125,7 +125,7 @@ public final class ZipArchive implements AutoCloseable {
   /// Opens a member's decompressed content. The stream verifies the size and CRC-32 before it
   /// returns the last byte.
   public InputStream read(ZipMember member) {
-    return new ZipMemberInputStream(member, readCompressed(member), context);
+    return new ZipMemberInputStream(member, readCompressed(member), rules);
   }
 
   public InputStream readCompressed(ZipMember member) {
@@ -144,20 +144,20 @@ public final class ZipArchive implements AutoCloseable {
 
   private List<ZipMember> readCentralDirectory(ZipEndRecord endRecord, boolean allowDuplicates)
       throws IOException {
-    int maxMembers = context.limits().maxMembers();
-    context.rejectIf(
+    int maxMembers = rules.limits().maxMembers();
+    rules.rejectIf(
         endRecord.entryCount() > maxMembers,
         "",
         "has more than the limit of " + maxMembers + " members");
-    ArchivePathValidator pathValidator = new ArchivePathValidator(context);
-    long remainingBytes = context.limits().maxUnpackedBytesFor(channel.size());
+    ArchivePathValidator pathValidator = new ArchivePathValidator(rules);
+    long remainingBytes = rules.limits().maxUnpackedBytesFor(channel.size());
     List<ZipMember> centralDirectory = new ArrayList<>();
     Set<String> seenFiles = new HashSet<>();
     long start = endRecord.directoryOffset();
     BufferedHeaderReader headers =
         new BufferedHeaderReader(channel, start, start + endRecord.directorySize(), 1 << 16);
     for (long i = 0; i < endRecord.entryCount(); i++) {
-      ZipMember member = new ZipHeaderReader(channel, context).readCentralHeader(headers);
+      ZipMember member = new ZipHeaderReader(channel, rules).readCentralHeader(headers);
       if (!allowDuplicates || !member.isRegularFile() || seenFiles.add(member.name())) {
         pathValidator.add(
             member.name(),
@@ -168,13 +168,13 @@ public final class ZipArchive implements AutoCloseable {
                     : ArchivePathValidator.MemberType.FILE);
       }
       if (member.size() > remainingBytes) {
-        throw context.badArchive(
+        throw rules.badArchive(
             member.name(), "expands past the limit for an archive of this size");
       }
       remainingBytes -= member.size();
       centralDirectory.add(member);
     }
-    context.rejectIf(
+    rules.rejectIf(
         headers.read(1).length > 0,
         "",
         "has more in its central directory than its end record says");
@@ -192,7 +192,7 @@ public final class ZipArchive implements AutoCloseable {
     for (int i = 0; i < sortedMembers.size(); i++) {
       ZipMember member = sortedMembers.get(i);
       if (member.localOffset() != expectedOffset) {
-        throw context.badArchive(
+        throw rules.badArchive(
             member.name(),
             member.localOffset() < expectedOffset
                 ? "overlaps another member"
@@ -202,14 +202,14 @@ public final class ZipArchive implements AutoCloseable {
           i + 1 < sortedMembers.size() ? sortedMembers.get(i + 1).localOffset() : directoryOffset;
       long limit = Math.min(nextOffset, directoryOffset);
       ZipMember resolvedMember =
-          new ZipHeaderReader(channel, context).readLocalHeader(member, limit);
+          new ZipHeaderReader(channel, rules).readLocalHeader(member, limit);
       membersByCentralOffset.put(resolvedMember.centralOffset(), resolvedMember);
       expectedOffset =
           resolvedMember.hasDataDescriptor()
               ? limit
               : resolvedMember.dataOffset() + resolvedMember.compressedSize();
     }
-    context.rejectIf(
+    rules.rejectIf(
         expectedOffset != directoryOffset, "", "has hidden bytes before its central directory");
     return centralDirectory.stream()
         .map(member -> membersByCentralOffset.get(member.centralOffset()))

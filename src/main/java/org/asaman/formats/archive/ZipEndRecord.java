@@ -11,29 +11,29 @@ import java.nio.channels.FileChannel;
 /// or other bytes may follow the record.
 record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
 
-  static ZipEndRecord read(FileChannel channel, ArchiveValidationRules context) throws IOException {
+  static ZipEndRecord read(FileChannel channel, ArchiveValidationRules rules) throws IOException {
     long endOffset = channel.size() - ZipConstants.END_RECORD_SIZE;
-    context.rejectIf(endOffset < 0, "", "is not a zip archive");
+    rules.rejectIf(endOffset < 0, "", "is not a zip archive");
     ByteBuffer fields =
         FileRangeInputStream.readFully(channel, endOffset, ZipConstants.END_RECORD_SIZE);
     if (fields.getInt(0) != ZipConstants.END_SIGNATURE || fields.getShort(20) != 0) {
-      throw context.badArchive(explainMissingRecord(channel));
+      throw rules.badArchive(explainMissingRecord(channel));
     }
     int entryCount = ZipConstants.u16(fields, 10);
     long size = ZipConstants.u32(fields, 12);
     long offset = ZipConstants.u32(fields, 16);
     if (fields.getInt(4) != 0 || ZipConstants.u16(fields, 8) != entryCount) {
-      throw context.badArchive("is one part of a zip archive in several files");
+      throw rules.badArchive("is one part of a zip archive in several files");
     }
     ZipEndRecord endRecord = new ZipEndRecord(entryCount, offset, size);
     if (entryCount == MAX_U16 || size == MAX_U32 || offset == MAX_U32) {
-      ZipEndRecord zip64Record = readZip64(channel, endOffset, context);
-      endRecord.requireConsistentWith(zip64Record, context);
+      ZipEndRecord zip64Record = readZip64(channel, endOffset, rules);
+      endRecord.requireConsistentWith(zip64Record, rules);
       zip64Record.requireDirectoryEndsAt(
-          endOffset - ZipConstants.ZIP64_LOCATOR_SIZE - ZipConstants.ZIP64_END_SIZE, context);
+          endOffset - ZipConstants.ZIP64_LOCATOR_SIZE - ZipConstants.ZIP64_END_SIZE, rules);
       return zip64Record;
     }
-    endRecord.requireDirectoryEndsAt(endOffset, context);
+    endRecord.requireDirectoryEndsAt(endOffset, rules);
     return endRecord;
   }
 
@@ -62,10 +62,10 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
   }
 
   private static ZipEndRecord readZip64(
-      FileChannel channel, long endOffset, ArchiveValidationRules context) throws IOException {
+      FileChannel channel, long endOffset, ArchiveValidationRules rules) throws IOException {
     long locatorOffset = endOffset - ZipConstants.ZIP64_LOCATOR_SIZE;
     long recordOffset = locatorOffset - ZipConstants.ZIP64_END_SIZE;
-    context.rejectIf(
+    rules.rejectIf(
         recordOffset < 0, "", "lacks the ZIP64 end record that its end record asks for");
     ByteBuffer in =
         FileRangeInputStream.readFully(
@@ -81,12 +81,12 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
             && in.getInt(16) == 0
             && in.getInt(20) == 0
             && in.getLong(24) == in.getLong(32);
-    context.rejectIf(
+    rules.rejectIf(
         !isLocatorValid || !isRecordValid, "", "has a missing or malformed ZIP64 end record");
     return new ZipEndRecord(in.getLong(32), in.getLong(48), in.getLong(40));
   }
 
-  private void requireConsistentWith(ZipEndRecord zip64Record, ArchiveValidationRules context) {
+  private void requireConsistentWith(ZipEndRecord zip64Record, ArchiveValidationRules rules) {
     boolean valuesMatch =
         (entryCount == MAX_U16 || entryCount == zip64Record.entryCount)
             && (directorySize == MAX_U32 || directorySize == zip64Record.directorySize)
@@ -95,17 +95,17 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
         zip64Record.entryCount >= MAX_U16
             || zip64Record.directorySize >= MAX_U32
             || zip64Record.directoryOffset >= MAX_U32;
-    context.rejectIf(
+    rules.rejectIf(
         !valuesMatch || !needsZip64, "", "has a ZIP64 end record that does not fit its end record");
   }
 
-  private void requireDirectoryEndsAt(long expectedEnd, ArchiveValidationRules context) {
+  private void requireDirectoryEndsAt(long expectedEnd, ArchiveValidationRules rules) {
     boolean isValid =
         entryCount >= 0
             && directoryOffset >= 0
             && directorySize >= 0
             && directoryOffset <= expectedEnd
             && directorySize == expectedEnd - directoryOffset;
-    context.rejectIf(!isValid, "", "has bytes between, before or after its parts, or is cut short");
+    rules.rejectIf(!isValid, "", "has bytes between, before or after its parts, or is cut short");
   }
 }

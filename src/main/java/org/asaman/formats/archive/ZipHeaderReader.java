@@ -7,7 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 
 /// Reads a ZIP member's central directory header and local header, and checks that they agree.
-record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
+record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
 
   private static final int TYPE_DIRECTORY = 0040000;
   private static final int SUPPORTED_FLAGS =
@@ -19,7 +19,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
     String truncatedMessage = "has a central directory that is too short";
     long offset = reader.position();
     ByteBuffer fields = readFully(reader, ZipConstants.CENTRAL_HEADER_SIZE, "", truncatedMessage);
-    context.rejectIf(
+    rules.rejectIf(
         fields.getInt(0) != ZipConstants.CENTRAL_SIGNATURE,
         "",
         "has a malformed central directory");
@@ -27,17 +27,17 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
     ByteBuffer extraFields = readFully(reader, ZipConstants.u16(fields, 30), "", truncatedMessage);
     int flags = ZipConstants.u16(fields, 8);
     String name = decodeName(rawName, flags);
-    context.rejectIf(ZipConstants.u16(fields, 32) != 0, name, "has a comment");
+    rules.rejectIf(ZipConstants.u16(fields, 32) != 0, name, "has a comment");
     if ((ZipConstants.u16(fields, 6) & 0xff) > ZipConstants.MAX_VERSION) {
-      throw context.badArchive(name, "uses a zip feature that is not supported");
+      throw rules.badArchive(name, "uses a zip feature that is not supported");
     }
-    context.rejectIf(ZipConstants.u16(fields, 34) != 0, name, "lies in another file");
+    rules.rejectIf(ZipConstants.u16(fields, 34) != 0, name, "lies in another file");
     ZipMemberSizes sizes =
         new ZipMemberSizes(
                 ZipConstants.u32(fields, 24),
                 ZipConstants.u32(fields, 20),
                 ZipConstants.u32(fields, 42))
-            .applyExtraFields(extraFields, name, context);
+            .applyExtraFields(extraFields, name, rules);
     boolean isDirectory = name.endsWith("/");
     int createSystem = ZipConstants.u16(fields, 4) >> 8;
     ZipMember member =
@@ -67,7 +67,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
       throws IOException {
     byte[] bytes = reader.read(length);
     if (bytes.length < length) {
-      throw context.badArchive(memberName, truncatedMessage);
+      throw rules.badArchive(memberName, truncatedMessage);
     }
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
@@ -77,41 +77,41 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
     if (asciiName.indexOf('\ufffd') < 0) {
       return asciiName;
     }
-    context.rejectIf(
+    rules.rejectIf(
         (flags & ZipConstants.FLAG_UTF8) == 0,
         asciiName,
         "has a name that is not said to be UTF-8");
     return TarHeader.decodeUtf8(rawName)
-        .orElseThrow(() -> context.badArchive(asciiName, "has a name that is not UTF-8"));
+        .orElseThrow(() -> rules.badArchive(asciiName, "has a name that is not UTF-8"));
   }
 
   private void validate(ZipMember member) {
     String name = member.name();
     int method = member.method();
-    context.rejectIf((member.flags() & ZipConstants.FLAG_ENCRYPTED) != 0, name, "is encrypted");
-    context.rejectIf(
+    rules.rejectIf((member.flags() & ZipConstants.FLAG_ENCRYPTED) != 0, name, "is encrypted");
+    rules.rejectIf(
         (member.flags() & ~SUPPORTED_FLAGS) != 0, name, "uses a zip feature that is not supported");
     if (method != ZipConstants.STORED && method != ZipConstants.DEFLATED) {
-      throw context.badArchive(
+      throw rules.badArchive(
           name, "is compressed with method " + method + "; only stored and deflated are known");
     }
     if (method == ZipConstants.STORED && member.size() != member.compressedSize()) {
-      throw context.badArchive(name, "is stored but has two different sizes");
+      throw rules.badArchive(name, "is stored but has two different sizes");
     }
     if (method == ZipConstants.STORED && member.hasDataDescriptor() && member.size() > 0) {
-      throw context.badArchive(name, "is stored with its size only after the content");
+      throw rules.badArchive(name, "is stored with its size only after the content");
     }
     int type = member.unixMode() & ZipMember.TYPE_MASK;
     if (type != 0
         && type != ZipMember.TYPE_REGULAR
         && type != TYPE_DIRECTORY
         && type != ZipMember.TYPE_SYMLINK) {
-      throw context.badArchive(name, "is a device, FIFO or socket");
+      throw rules.badArchive(name, "is a device, FIFO or socket");
     }
     if (type != 0 && member.isDirectory() != (type == TYPE_DIRECTORY)) {
-      throw context.badArchive(name, "has a type that does not fit its name");
+      throw rules.badArchive(name, "has a type that does not fit its name");
     }
-    context.rejectIf(member.isDirectory() && member.size() != 0, name, "is a folder with content");
+    rules.rejectIf(member.isDirectory() && member.size() != 0, name, "is a folder with content");
   }
 
   /// Checks that a ZIP member's local header matches the central directory. Returns a copy of
@@ -127,7 +127,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
     ByteBuffer fields =
         readFully(reader, ZipConstants.LOCAL_HEADER_SIZE, memberName, overlapMessage);
     if (fields.getInt(0) != ZipConstants.LOCAL_SIGNATURE) {
-      throw context.badArchive(memberName, "has no local header where the central directory says");
+      throw rules.badArchive(memberName, "has no local header where the central directory says");
     }
     ByteBuffer localName =
         readFully(reader, ZipConstants.u16(fields, 26), memberName, overlapMessage);
@@ -135,11 +135,11 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
         readFully(reader, ZipConstants.u16(fields, 28), memberName, overlapMessage);
     long dataOffset = reader.position();
     if (member.compressedSize() > limit - dataOffset) {
-      throw context.badArchive(memberName, overlapMessage);
+      throw rules.badArchive(memberName, overlapMessage);
     }
     ZipMemberSizes sizes =
         new ZipMemberSizes(ZipConstants.u32(fields, 22), ZipConstants.u32(fields, 18), 0)
-            .applyExtraFields(extraFields, memberName, context);
+            .applyExtraFields(extraFields, memberName, rules);
     String centralName = member.isDirectory() ? memberName + "/" : memberName;
     boolean headersMatch =
         localName.equals(ByteBuffer.wrap(centralName.getBytes(StandardCharsets.UTF_8)))
@@ -148,7 +148,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
             && ZipConstants.u16(fields, 8) == member.method()
             && fields.getInt(10) == member.dosTime()
             && matchesCrcAndSizes(ZipConstants.u32(fields, 14), sizes, member);
-    context.rejectIf(
+    rules.rejectIf(
         !headersMatch, memberName, "has a local header that differs from the central directory");
     if (member.hasDataDescriptor()) {
       checkDescriptor(dataOffset + member.compressedSize(), limit, member, sizes.isZip64());
@@ -179,7 +179,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
     int sizeWithoutSignature = isZip64 ? 20 : 12;
     long length = limit - offset;
     if (length != sizeWithoutSignature && length != sizeWithoutSignature + 4) {
-      throw context.badArchive(member.name(), "is not followed by its data descriptor alone");
+      throw rules.badArchive(member.name(), "is not followed by its data descriptor alone");
     }
     ByteBuffer expected = ByteBuffer.allocate((int) length).order(ByteOrder.LITTLE_ENDIAN);
     if (length > sizeWithoutSignature) {
@@ -193,7 +193,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules context) {
       expected.putInt((int) member.size());
     }
     if (!expected.flip().equals(FileRangeInputStream.readFully(channel, offset, (int) length))) {
-      throw context.badArchive(
+      throw rules.badArchive(
           member.name(), "has a data descriptor that differs from the central directory");
     }
   }

@@ -13,18 +13,18 @@ import java.util.zip.ZipException;
 /// before the last byte is returned.
 final class ZipMemberInputStream extends FixedSizeInputStream {
   private final ZipMember member;
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
   private final Inflater inflater = new Inflater(true);
   private final InputStream compressed;
   private final CheckedInputStream decompressed;
   private long remainingBytes;
   private boolean finished;
 
-  ZipMemberInputStream(ZipMember member, InputStream rawContent, ArchiveValidationRules context) {
+  ZipMemberInputStream(ZipMember member, InputStream rawContent, ArchiveValidationRules rules) {
     this.member = member;
-    this.context = context;
+    this.rules = rules;
     this.remainingBytes = member.size();
-    this.compressed = new SizeLimitedInputStream(rawContent, Long.MAX_VALUE, context);
+    this.compressed = new SizeLimitedInputStream(rawContent, Long.MAX_VALUE, rules);
     this.decompressed =
         new CheckedInputStream(
             member.method() == ZipConstants.STORED
@@ -44,7 +44,7 @@ final class ZipMemberInputStream extends FixedSizeInputStream {
     }
     int n =
         remainingBytes == 0 ? 0 : decompress(bytes, offset, (int) Math.min(length, remainingBytes));
-    context.rejectIf(n < 0, member.name(), "unpacks to less than its header says");
+    rules.rejectIf(n < 0, member.name(), "unpacks to less than its header says");
     remainingBytes -= n;
     if (remainingBytes == 0) {
       verifySizeAndCrc();
@@ -64,13 +64,13 @@ final class ZipMemberInputStream extends FixedSizeInputStream {
   }
 
   private void verifySizeAndCrc() throws IOException {
-    context.rejectIf(
+    rules.rejectIf(
         decompress(new byte[1], 0, 1) >= 0, member.name(), "unpacks to more than its header says");
     if (inflater.getRemaining() > 0 || compressed.read() >= 0) {
-      throw context.badArchive(member.name(), "has hidden bytes after its content");
+      throw rules.badArchive(member.name(), "has hidden bytes after its content");
     }
     if (decompressed.getChecksum().getValue() != member.crc()) {
-      throw context.badArchive(member.name(), "has a content that does not fit its CRC-32");
+      throw rules.badArchive(member.name(), "has a content that does not fit its CRC-32");
     }
     finished = true;
   }
@@ -79,7 +79,7 @@ final class ZipMemberInputStream extends FixedSizeInputStream {
     try {
       return decompressed.read(bytes, offset, length);
     } catch (EOFException | ZipException _) {
-      throw context.badArchive(member.name(), "has damaged or truncated content");
+      throw rules.badArchive(member.name(), "has damaged or truncated content");
     }
   }
 }

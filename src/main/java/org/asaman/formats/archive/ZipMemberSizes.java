@@ -24,29 +24,29 @@ record ZipMemberSizes(long size, long compressedSize, long offset, boolean isZip
   ///
   /// Rejects truncated or duplicate fields, and missing or surplus ZIP64 values. Also rejects a
   /// Unicode path field, because it would give the member a second name.
-  ZipMemberSizes applyExtraFields(ByteBuffer in, String memberName, ArchiveValidationRules context) {
+  ZipMemberSizes applyExtraFields(ByteBuffer in, String memberName, ArchiveValidationRules rules) {
     Set<Integer> seenIds = new HashSet<>();
     ZipMemberSizes result = this;
     while (in.hasRemaining()) {
-      context.rejectIf(in.remaining() < 4, memberName, "has a malformed extra field");
+      rules.rejectIf(in.remaining() < 4, memberName, "has a malformed extra field");
       int fieldId = Short.toUnsignedInt(in.getShort());
       int length = Short.toUnsignedInt(in.getShort());
-      context.rejectIf(length > in.remaining(), memberName, "has a malformed extra field");
+      rules.rejectIf(length > in.remaining(), memberName, "has a malformed extra field");
       if (!seenIds.add(fieldId)) {
-        throw context.badArchive(
+        throw rules.badArchive(
             memberName, String.format("has extra field 0x%04x twice", fieldId));
       }
-      context.rejectIf(
+      rules.rejectIf(
           fieldId == ZipConstants.EXTRA_UNICODE_PATH,
           memberName,
           "has a second name in an extra field");
       ByteBuffer fieldData = in.slice(in.position(), length).order(ByteOrder.LITTLE_ENDIAN);
       if (fieldId == ZipConstants.EXTRA_ZIP64) {
-        result = applyZip64Field(fieldData, memberName, context);
+        result = applyZip64Field(fieldData, memberName, rules);
       }
       in.position(in.position() + length);
     }
-    context.rejectIf(
+    rules.rejectIf(
         !result.isZip64 && countZip64Placeholders() > 0,
         memberName,
         "lacks the ZIP64 field that its header asks for");
@@ -54,18 +54,18 @@ record ZipMemberSizes(long size, long compressedSize, long offset, boolean isZip
   }
 
   private ZipMemberSizes applyZip64Field(
-      ByteBuffer fieldData, String memberName, ArchiveValidationRules context) {
+      ByteBuffer fieldData, String memberName, ArchiveValidationRules rules) {
     if (isRedundantZip64Field(fieldData)) {
       return this;
     }
     if (countZip64Placeholders() == 0 || fieldData.remaining() != 8 * countZip64Placeholders()) {
-      throw context.badArchive(memberName, "has a ZIP64 field that does not fit its header");
+      throw rules.badArchive(memberName, "has a ZIP64 field that does not fit its header");
     }
     long zip64Size = size == MAX_U32 ? fieldData.getLong() : size;
     long zip64CompressedSize = compressedSize == MAX_U32 ? fieldData.getLong() : compressedSize;
     long zip64Offset = offset == MAX_U32 ? fieldData.getLong() : offset;
     if (zip64Size < 0 || zip64CompressedSize < 0 || zip64Offset < 0) {
-      throw context.badArchive(memberName, "has a negative size or offset");
+      throw rules.badArchive(memberName, "has a negative size or offset");
     }
     return new ZipMemberSizes(zip64Size, zip64CompressedSize, zip64Offset, /* isZip64= */ true);
   }

@@ -18,7 +18,7 @@ public final class ZipTimestampCopier {
   private ZipTimestampCopier() {}
 
   /// Copies the ZIP file `archive` to `target`. Each entry gets the timestamp of the same-named
-  /// entry in the ZIP file `reference`, if there is one.
+  /// entry in the ZIP file `reference`, if there is one. All other bytes stay the same.
   public static void copy(Path archive, Path reference, Path target) throws IOException {
     Map<String, Integer> timesByName = new HashMap<>();
     try (ZipArchive referenceZip = ZipArchive.open(reference, ArchiveLimits.DEFAULT)) {

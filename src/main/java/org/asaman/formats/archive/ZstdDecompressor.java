@@ -10,11 +10,11 @@ import java.io.InputStream;
 final class ZstdDecompressor extends BulkReadInputStream {
   private final InputStream decoder;
 
-  ZstdDecompressor(InputStream file, ArchiveValidationRules context) {
+  ZstdDecompressor(InputStream file, ArchiveValidationRules rules) {
     this.decoder =
         new ZstdInputStream(
             new ZstdSkippableFrameFilter(
-                new SizeLimitedInputStream(file, Long.MAX_VALUE, context), context));
+                new SizeLimitedInputStream(file, Long.MAX_VALUE, rules), rules));
   }
 
   @Override

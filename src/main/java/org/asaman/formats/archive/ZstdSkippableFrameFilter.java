@@ -18,7 +18,7 @@ final class ZstdSkippableFrameFilter extends BulkReadInputStream {
   private static final long MAX_WINDOW_BYTES = 8 << 20;
 
   private final InputStream in;
-  private final ArchiveValidationRules context;
+  private final ArchiveValidationRules rules;
 
   /// The bytes that `read` returns next. Holds either a zstd frame header or one block. The
   /// capacity allows for a 3-byte block header and a 4-byte checksum.
@@ -27,9 +27,9 @@ final class ZstdSkippableFrameFilter extends BulkReadInputStream {
   private boolean inFrame;
   private int checksumSize;
 
-  ZstdSkippableFrameFilter(InputStream in, ArchiveValidationRules context) {
+  ZstdSkippableFrameFilter(InputStream in, ArchiveValidationRules rules) {
     this.in = in;
-    this.context = context;
+    this.rules = rules;
   }
 
   static boolean hasZstdMagic(ByteBuffer firstBytes) {
@@ -89,7 +89,7 @@ final class ZstdSkippableFrameFilter extends BulkReadInputStream {
         isSingleSegment
             ? contentSize
             : (8L + (windowDescriptor & 7)) << (7 + (windowDescriptor >> 3));
-    context.rejectIf(
+    rules.rejectIf(
         Long.compareUnsigned(windowSize, MAX_WINDOW_BYTES) > 0,
         "",
         "needs a zstd window above the limit of 8 MiB; compress it without --long and --ultra");

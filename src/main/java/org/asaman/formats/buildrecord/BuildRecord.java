@@ -63,16 +63,16 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   public record WheelFile(
       String filename, String sha256, long size, boolean pure, boolean canonical) {}
 
-  /// Everything that determines the bytes of a wheel.
+  /// Everything that determines the bytes of a wheel. Independent builds of the same wheel have
+  /// equal inputs.
   ///
   /// @param crates the Rust crates provided to Cargo, each as `NAME VERSION sha256:HASH`
   /// @param cargoLocks the text of each `Cargo.lock` that asaman had to generate, keyed by path
   /// @param toolchain the host's compiler, libraries and system packages; empty if the wheel is
-  ///   pure Python or was built in a container image
+  ///   pure Python or was built in a separate root file system
   /// @param network true if the build had network access, so it may have used unverified downloads
   /// @param environment all environment variables except `PATH`
-  /// @param wraps the archives downloaded for Meson's `.wrap` files, each as `FILE SIZE
-  ///   sha256:HASH`
+  /// @param wraps the archives for Meson's `.wrap` files, each as `FILE SIZE sha256:HASH`
   public record Inputs(
       String name,
       String version,
@@ -157,10 +157,11 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   ///   packages
   public record Root(String digest, Optional<String> system, List<String> packages) {}
 
-  /// Describes the `auditwheel repair` run on the built wheel.
+  /// Describes how the wheel was processed after its build: `auditwheel repair`, stripping, or
+  /// both.
   ///
   /// @param asked the requested platform tag, if any
-  /// @param grafted the libraries that auditwheel copied into the wheel
+  /// @param grafted the libraries that were copied into the wheel
   public record Repair(
       Optional<String> asked, boolean strip, List<Requirement> tools, List<Graft> grafted) {}
 
@@ -181,8 +182,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   /// @param undated the build requirements that have no upload time on the index
   /// @param rawSha256 the hash of the wheel before asaman repacked it
   /// @param remarks warnings about the wheel
-  /// @param built the file name of the wheel as first built, before auditwheel processed it; empty
-  ///   if auditwheel did not run
+  /// @param built the wheel's file name before it was repaired or stripped; empty if neither step
+  ///   ran
   /// @param stripped the binaries whose symbols were stripped
   public record Run(
       String program,

@@ -10,8 +10,8 @@ public enum BooleanVerificationSetting {
   ALL_EXTRAS,
   REPOSITORY;
 
-  /// Returns true if this flag changes which packages are verified, rather than how strictly each
-  /// one is checked.
+  /// Returns true if this flag only adds packages to verify, so it cannot fail a wheel that passed
+  /// without it.
   public boolean selectsPackages() {
     return this == ALL_GROUPS || this == ALL_EXTRAS;
   }

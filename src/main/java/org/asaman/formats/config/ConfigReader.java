@@ -71,11 +71,12 @@ public record ConfigReader(Path folder) {
 
   private static final Pattern VARIABLE_NAME_PATTERN = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-  /// Reads the asaman settings for a dependency file, such as `uv.lock`. Looks in this order:
+  /// Reads the asaman settings for a dependency file, such as `uv.lock`.
   ///
-  /// 1. For `script.py.lock`, the inline `[tool.asaman]` table in `script.py`.
-  /// 2. The enclosing project, if its `[tool.asaman.sync]` table lists the dependency file.
-  /// 3. The folder of the dependency file.
+  /// For `script.py.lock`, an inline `[tool.asaman]` table in `script.py` wins. Otherwise the
+  /// settings come from the dependency file's folder. If that folder has no `pyproject.toml` or
+  /// `asaman.toml`, the enclosing project's settings apply, provided that they list the file under
+  /// `[tool.asaman.sync]`.
   ///
   /// @param ownershipCheck called before a settings file is used; throws if its owner is untrusted
   public static ProjectConfig readForInput(Path dependencyFile, Consumer<Path> ownershipCheck) {

@@ -156,8 +156,8 @@ public record PackageBuildConfig(
     return with(setting, setting.merge().apply(get(setting), overrides.get(setting)));
   }
 
-  /// Returns a copy with only the settings that affect the given build stages. Never includes
-  /// `build-tag`, because wheels are tagged after the last stage.
+  /// Returns a copy with only the settings that affect the given build stages. The copy has
+  /// `autoBuildTag` turned off.
   public PackageBuildConfig filterByStage(Stage... stages) {
     PackageBuildConfig result = empty(file);
     for (PackageSettingDefinition<?> setting : nonDefaultSettings()) {
@@ -173,11 +173,9 @@ public record PackageBuildConfig(
     return with(setting, setting.defaultValue());
   }
 
-  /// Returns a copy without the libraries, environment variables and `config-settings` that the
-  /// user has overridden. Call this on asaman's built-in settings for a package.
-  ///
-  /// @param userConfig the user's asaman settings
-  /// @param installerSettings the user's uv or pip settings
+  /// Returns a copy without the libraries that `userConfig` names, and without the environment
+  /// variables and `config-settings` that uv or pip sets. Call this on asaman's built-in settings
+  /// for a package.
   PackageBuildConfig withoutOverridden(
       PackageBuildConfig userConfig, InstallerBuildSettings installerSettings) {
     SortedMap<String, String> variables = new TreeMap<>(environment());

@@ -17,8 +17,7 @@ public record PackageSettingDefinition<T>(
     BinaryOperator<T> merge,
     Locking<T> locking) {
 
-  /// The step of a build that a setting affects. In asaman's lock file, settings are sorted by
-  /// stage.
+  /// The step of a build that a setting affects. The build lock lists settings by stage.
   public enum Stage {
     /// The setting downloads extra files into the source tree.
     FETCH,
@@ -40,13 +39,13 @@ public record PackageSettingDefinition<T>(
   /// Describes whether and how a setting is stored in build locks and build records.
   public sealed interface Locking<T> {}
 
-  /// Marks a setting that can affect the wheel, and is therefore saved in asaman's lock file and in
-  /// `.build.json` files. Default values are not saved, so old lock files stay valid when asaman
-  /// gains a new setting.
+  /// Marks a setting that can affect the wheel, and is therefore saved in build locks and build
+  /// records. Default values are not saved, so existing locks stay valid when asaman gains a new
+  /// setting.
   ///
-  /// @param lineFormatter converts the setting's value to lines for the lock file
-  /// @param listSorter sorts a list value into the order saved in the lock file. The user can then
-  ///   reorder the list without making the lock file outdated
+  /// @param lineFormatter converts the setting's value to lines for the build lock
+  /// @param listSorter sorts a list value into the order saved in the build lock. The user can then
+  ///   reorder the list without making the lock outdated
   record Locked<T>(
       Function<T, Stream<String>> lineFormatter, BiFunction<SettingsListSorter, T, T> listSorter)
       implements Locking<T> {

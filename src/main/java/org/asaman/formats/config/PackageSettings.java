@@ -40,9 +40,9 @@ public final class PackageSettings {
               value ->
                   value.stream()
                       .map(requirements -> "build-requires " + String.join(", ", requirements)),
-              (restorer, value) ->
+              (sorter, value) ->
                   value.map(requirements ->
-                      restorer.sortCommaSeparated("build-requires", requirements))));
+                      sorter.sortCommaSeparated("build-requires", requirements))));
 
   /// Adds build requirements to those that the source declares.
   public static final PackageSettingDefinition<List<String>> EXTRA_BUILD_REQUIRES =
@@ -54,8 +54,8 @@ public final class PackageSettings {
           PackageSettings::append,
           new Locked<>(
               requirements -> requirements.stream().map("extra-build-requires "::concat),
-              (restorer, requirements) ->
-                  restorer.sortLines(requirements, "extra-build-requires "::concat)));
+              (sorter, requirements) ->
+                  sorter.sortLines(requirements, "extra-build-requires "::concat)));
 
   public static final PackageSettingDefinition<SortedMap<String, String>> ENVIRONMENT =
       declare(
@@ -239,7 +239,7 @@ public final class PackageSettings {
   private static Locked<Optional<List<String>>> lockedAsUnorderedArray(String key) {
     return new Locked<>(
         value -> value.stream().map(names -> key + " " + TomlValueFormatter.array(names)),
-        (restorer, value) -> value.map(names -> restorer.sortArray(key, names)));
+        (sorter, value) -> value.map(names -> sorter.sortArray(key, names)));
   }
 
   private static <V> Stream<String> formatEntries(

@@ -104,10 +104,10 @@ public record SyncCommandConfig(
     return text;
   }
 
-  /// Returns true if `[tool.asaman.sync]` overrides the given option from `[tool.asaman]`, such as
+  /// Returns true if this table overrides the given option from `[tool.asaman]`, such as
   /// `--output=wheels`.
   ///
-  /// `--python` is overridden only with `--hermetic`, which downloads Python. Other builds still
+  /// `--python` is overridden only for hermetic builds, which download Python. Other builds still
   /// need that option to select an installed interpreter.
   boolean overrides(String option) {
     String key = option.replaceAll("(?s)^--|=.*", "");

@@ -25,13 +25,13 @@ public record PinnedBuildInputsFile(Path path, Kind kind, boolean strict) {
 
   /// Returns the error for an invalid entry in this file.
   ///
-  /// @param hint tells the user how to fix the entry
+  /// @param hint the fix to suggest in case nobody has tampered with the file
   public AsamanException invalidPin(String message, String hint) {
     return new AsamanException(new Problem.InvalidPin(this, message, hint));
   }
 
-  /// Returns the requirements file or project folder that this lock was generated from. For
-  /// example, `requirements.build.toml` gives `requirements.txt`.
+  /// Infers from this lock's path which requirements file or project folder it was generated from.
+  /// For example, `requirements.build.toml` gives `requirements.txt`.
   public String inputPath() {
     return kind == Kind.PROJECT_LOCK
         ? Objects.toString(path.getParent(), ".")

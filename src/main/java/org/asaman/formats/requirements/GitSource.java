@@ -59,8 +59,8 @@ public record GitSource(
                 lastMatch(REVISION_PATTERN, url).map(UrlOrPathRequirement::percentDecode)));
   }
 
-  /// Returns a copy with the given branch or tag, if present. Some lock files, such as
-  /// `Pipfile.lock`, store this name in a separate field instead of in the URL.
+  /// Returns a copy with the given branch, tag or commit, if present. Some lock files, such as
+  /// `poetry.lock`, store the requested revision in a separate field instead of in the URL.
   public GitSource withRevision(Optional<String> lockedRevision) {
     return new GitSource(repositoryUrl, commit, subdirectory, lockedRevision.or(() -> revision));
   }

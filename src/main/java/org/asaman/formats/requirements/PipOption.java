@@ -30,7 +30,6 @@ public enum PipOption {
   /// An option and its value, as given on a line. `value` is empty for a flag.
   public record Occurrence(PipOption option, String value) {}
 
-  /// Distinguishes flags from options that take a value.
   private enum Kind {
     FLAG,
     VALUE

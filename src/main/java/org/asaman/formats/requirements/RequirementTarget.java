@@ -88,7 +88,8 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// A Git dependency that asaman will build from a pinned commit.
+  /// A Git dependency that asaman will build from a pinned commit. Verification reads the same
+  /// dependency as a [NonIndexDependency].
   record Git(
       ProjectName project, Optional<Version> version, Optional<Marker> marker, GitSource source)
       implements RequirementTarget {

@@ -96,10 +96,11 @@ public record RequirementsFileOptions(
         name.value(), prereleases.getOrDefault(ALL_PROJECTS, PrereleaseMode.IF_NEEDED));
   }
 
-  /// Returns a predicate that tests whether `--no-binary` applies to a normalized project name.
+  /// Returns a predicate that tests whether `--no-binary` applies to a normalized project name in
+  /// both pip and uv.
   ///
-  /// pip and uv resolve conflicts between `--no-binary` and `--only-binary` differently. The
-  /// predicate is true only if `--no-binary` wins in both tools.
+  /// The tools differ if `--only-binary` names the same project. In pip the last option wins, and
+  /// in uv `--only-binary` wins.
   public static Predicate<String> noBinary(List<PipOptionLine> lines) {
     List<String> onlyBinaryNames =
         optionValues(lines, PipOption.ONLY_BINARY).stream()

@@ -28,8 +28,8 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 ///
 /// Unlike pip, it rejects:
 ///
-/// - Folders outside the user's workspace, editable or not. They cannot be built reproducibly.
-/// - VCS URLs without a commit hash.
+/// - Folders and editables outside the user's workspace. They cannot be built reproducibly.
+/// - VCS URLs, except Git URLs with a full commit hash.
 /// - Archive URLs with `#subdirectory=`.
 /// - `-r` or `-c` with an HTTP URL, whose content can change.
 /// - Hashes of the wrong length, and weak URL hashes such as `#md5=`.
@@ -38,8 +38,8 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// - Misplaced options that pip ignores, such as `--hash` on a line of its own.
 ///
 /// @param workingFolder the folder against which relative archive paths are resolved
-/// @param forInstall true if the packages will be installed rather than built. All folders and VCS
-///   URLs are then allowed
+/// @param forInstall true to list what pip or uv would install, as `asaman verify` does, rather
+///   than what to build. All folders and VCS URLs are then allowed
 /// @param localProjectResolver recognizes the user's own projects, such as `-e .`
 public record RequirementsReader(
     Map<String, String> environment,
@@ -165,9 +165,9 @@ public record RequirementsReader(
 
     /// Records an invalid line. Normally this causes the whole requirements file to be rejected.
     ///
-    /// Reading for `asaman verify` (the `forInstall` field) is more lenient. A bad requirement is
-    /// then kept and marked as invalid, so that the others can still be verified. A bad option or
-    /// constraint is always fatal, because it can affect every requirement.
+    /// With `forInstall`, a bad requirement is only marked as invalid, so that the others can still
+    /// be verified. A bad option or constraint is always fatal, because it can affect every
+    /// requirement.
     private void recordInvalidLine(
         LogicalRequirementsLine line, LineLocation origin, Problem problem, boolean isConstraint) {
       if (!forInstall || isConstraint || line.expandedText().matches("-(?!e|-editable).*")) {
@@ -389,8 +389,8 @@ public record RequirementsReader(
             || lines.getFirst().expandedText().matches("[\\[{<].*"));
   }
 
-  /// Replaces a parser's error message with a generic one if it may quote a password or the value
-  /// of an environment variable.
+  /// Replaces the error message for a requirement with a generic one if it may quote a password or
+  /// the value of an environment variable. Messages for option lines are returned unchanged.
   private static String redactMessage(String message, LogicalRequirementsLine line) {
     return message.contains("'")
             && (!line.expandedText().equals(line.rawText()) || line.expandedText().contains("://"))

@@ -63,9 +63,9 @@ public record KnownNativeLibrary(
     return findByName(name.value()).or(() -> findByLibrary(name.value()));
   }
 
-  /// Returns true if a name that the user typed refers to the given conda package. The names need
-  /// not be equal: a user can type `postgresql` for the package `libpq`, or `libxml2` for
-  /// `libxml2-16`.
+  /// Returns true if `requestedName` refers to the given conda or system package. The names need
+  /// not be equal: `postgresql` matches the package `libpq`, `libxml2` matches `libxml2-16`, and
+  /// `openssl` matches `openssl-libs`.
   public static boolean matchesPackage(ProjectName requestedName, String packageName) {
     return ProjectName.normalize(packageName)
             .matches("(lib)?" + Pattern.quote(requestedName.value()) + "\\d*(-(libs|devel|\\d+))?")

@@ -30,9 +30,9 @@ public final class FileAccessTracker {
   /// The metadata of each tracked file at its first access, or empty if the file was missing.
   private final Map<Path, Optional<FileStat>> initialStats = new ConcurrentHashMap<>();
 
-  /// The first result of each file system query, such as a folder listing. The key is the
-  /// serialized query.
-  private final Map<String, SortedMap<Path, String>> queryResults = new ConcurrentHashMap<>();
+  /// The first result of each [FileChangeProbe], such as a folder listing. The key is the
+  /// serialized probe.
+  private final Map<String, SortedMap<Path, String>> probeResults = new ConcurrentHashMap<>();
 
   private final Map<CacheKey, Object> parseCache = new HashMap<>();
 
@@ -117,7 +117,7 @@ public final class FileAccessTracker {
   /// Records that the command depends on a path's existence and file type, but not on its content.
   /// Returns the path.
   public static Path trackType(Path path) {
-    recordQuery(new FileChangeProbe.FileType(path.toAbsolutePath()));
+    recordProbe(new FileChangeProbe.FileType(path.toAbsolutePath()));
     return path;
   }
 
@@ -139,25 +139,25 @@ public final class FileAccessTracker {
   /// Records which files in a folder match a glob, so that the next run can detect added or removed
   /// files. Returns `folder`.
   public static Path trackListing(Path folder, String glob) {
-    recordQuery(new FileChangeProbe.Listing(folder.toAbsolutePath(), glob));
+    recordProbe(new FileChangeProbe.Listing(folder.toAbsolutePath(), glob));
     return folder;
   }
 
-  private static void recordQuery(FileChangeProbe query) {
+  private static void recordProbe(FileChangeProbe probe) {
     FileAccessTracker tracker = current();
     if (tracker != null) {
-      tracker.queryResults.computeIfAbsent(query.serialize(), _ -> query.execute());
+      tracker.probeResults.computeIfAbsent(probe.serialize(), _ -> probe.execute());
     }
   }
 
-  /// Visits each file system query that the current command has made, such as a folder listing,
-  /// with its result. If a query was repeated, the visitor gets the first result.
-  public static void forEachQuery(BiConsumer<FileChangeProbe, SortedMap<Path, String>> visitor) {
+  /// Visits each [FileChangeProbe] that the current command has run, such as a folder listing, with
+  /// its result. If a probe was repeated, the visitor gets the first result.
+  public static void forEachProbe(BiConsumer<FileChangeProbe, SortedMap<Path, String>> visitor) {
     CURRENT
         .get()
-        .queryResults
-        .forEach((serializedQuery, result) ->
-            visitor.accept(FileChangeProbe.parse(serializedQuery), result));
+        .probeResults
+        .forEach((serializedProbe, result) ->
+            visitor.accept(FileChangeProbe.parse(serializedProbe), result));
   }
 
   /// Returns every file that this command has read or looked for.

@@ -16,10 +16,10 @@ import org.asaman.formats.problem.ExceptionTranslator;
 public sealed interface FileChangeProbe {
   Path path();
 
-  /// Runs the query, and returns the current state of each path, such as `missing`.
+  /// Queries the file system, and returns the current state of each path, such as `missing`.
   SortedMap<Path, String> execute();
 
-  /// Encodes the query in the format that [#parse] reads.
+  /// Encodes this probe in the format that [#parse] reads.
   String serialize();
 
   static FileChangeProbe parse(String text) {

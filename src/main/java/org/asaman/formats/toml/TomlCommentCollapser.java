@@ -14,8 +14,8 @@ import org.tomlj.internal.antlr.v4.runtime.CharStreams;
 import org.tomlj.internal.antlr.v4.runtime.Token;
 
 /// Works around tomlj 2.2 taking cubic time to parse a long block of comments or blank lines.
-/// Replaces each such block with a one-line placeholder comment. Multi-line strings are left
-/// unchanged.
+/// Replaces the middle of each such block with a one-line placeholder comment. Multi-line strings
+/// are left unchanged.
 ///
 /// Also strips a byte order mark, which uv accepts but tomlj rejects.
 final class TomlCommentCollapser {
@@ -70,8 +70,7 @@ final class TomlCommentCollapser {
     return byteOrderMark;
   }
 
-  /// Maps a line number back to the original file, as it was before comment blocks were collapsed
-  /// to one line each.
+  /// Converts a line number in the shortened text to the line number in the original file.
   int originalLine(int line) {
     return line + lineOffsets.floorEntry(line).getValue();
   }

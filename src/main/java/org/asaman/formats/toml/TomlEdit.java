@@ -32,8 +32,8 @@ import org.tomlj.internal.TomlLexer;
 public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   private static final Pattern LEADING_COMMA_PATTERN = Pattern.compile("\n[ \t]*,");
 
-  /// An edit that adds entries to a TOML array or table. Its comment is written on the line above
-  /// that array or table.
+  /// An edit that adds entries to a TOML array or table, with a comment on the line above the
+  /// changed key.
   public sealed interface Change {
     String comment();
 

@@ -122,8 +122,9 @@ public final class TomlTableReader {
     return parse(file, text, hint, TomlTableReader::truncateAfterSyntaxError);
   }
 
-  /// Parses a large generated file such as `uv.lock`. To save time, this skips the preliminary
-  /// syntax check that [#parse] does. As a result, a malformed file can take very long to fail.
+  /// Parses a lock file of the user's own project, such as `uv.lock`. To save time, this skips the
+  /// preliminary syntax check that [#parse] does. As a result, a malformed file can take very long
+  /// to fail.
   public static TomlTableReader parseLock(String file, String text, String hint) {
     return parse(file, text, hint, UnaryOperator.identity());
   }

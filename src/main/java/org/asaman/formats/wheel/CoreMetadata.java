@@ -30,8 +30,7 @@ public record CoreMetadata(List<Interpretation> interpretations) {
   /// value is never parsed or normalized, so it matches only identical text.
   private static final String AMBIGUOUS_PREFIX = "(in an unusual form)";
 
-  /// One possible reading of a metadata file. A malformed file can have several, because pip and uv
-  /// parse it differently.
+  /// The normalized fields that one parser finds in a metadata file.
   ///
   /// @param extras the extras that are both declared in `Provides-Extra` and used in
   ///   `Requires-Dist`. pip ignores undeclared extras

@@ -95,7 +95,6 @@ public record WheelName(
     return fileName;
   }
 
-  /// Parses a wheel's file name, or returns empty if it is invalid.
   public static Optional<WheelName> tryParse(String fileName) {
     return ExceptionTranslator.tryParse(() -> parse(fileName));
   }

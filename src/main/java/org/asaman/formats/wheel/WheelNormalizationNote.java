@@ -1,7 +1,8 @@
 package org.asaman.formats.wheel;
 
 /// One change that asaman made when it repacked a wheel deterministically, such as sorting its
-/// files. Repacking changes no file contents, except in RECORD and SBOMs.
+/// files. Repacking changes the contents of only RECORD (after validating it), SBOMs, and WHEEL if
+/// a build tag is set.
 ///
 /// Do not rename these fields: they are JSON keys in `.build.json` files.
 ///

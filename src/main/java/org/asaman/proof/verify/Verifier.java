@@ -80,7 +80,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = synced.coverage();
     Lazy<ExpectedBuildInputsFinder> locks =
-        new Lazy<>(() -> service.newUserLockFinder(request, listener));
+        new Lazy<>(() -> service.newExpectedInputsFinder(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
     unrecorded.forEach(one ->
         one.refusal()
@@ -233,7 +233,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     Stream<PythonInterpreter> named =
         builds.rebuilders().stream()
             .map(PublishedWheelRebuilder::interpreter)
-            .filter(python -> python.context().isHost() && !options.request().pythons().isEmpty());
+            .filter(python -> python.programRunner().isHost() && !options.request().pythons().isEmpty());
     return new BasePython(
         environment, Stream.concat(named, service.installedPythons().stream()).toList());
   }

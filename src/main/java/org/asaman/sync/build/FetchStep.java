@@ -37,7 +37,7 @@ public final class FetchStep {
 
   public FetchStep(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
-    this.store = planner.context().store();
+    this.store = planner.resources().store();
     this.listener = planner.listener();
     this.indexes = new Lazy<>(() -> plan.project().indexes(planner));
     this.wheelhouses =
@@ -46,7 +46,7 @@ public final class FetchStep {
                 new WheelhouseClient(
                     address,
                     () -> indexes.get().configuration().get(),
-                    planner.context().environment(),
+                    planner.resources().environment(),
                     store,
                     listener))
             .toList();

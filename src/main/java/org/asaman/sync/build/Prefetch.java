@@ -108,7 +108,7 @@ final class Prefetch implements AutoCloseable {
               .filter(wheel ->
                   wheel.action() == PlannedWheel.Action.BUILD && pin(wheel.line()).isPresent())
               .toList();
-      store = planner.context().store();
+      store = planner.resources().store();
       indexes = planner.hermeticIndexClients(request, List.of(target.input()), target.markers());
       sources =
           new SourceFetcher(

@@ -88,7 +88,7 @@ public final class InstallStep {
             python,
             request.installer());
     this.venv = target.createIfMissing(planner);
-    this.installer = new EnvironmentInstaller(planner.context(), venv, python);
+    this.installer = new EnvironmentInstaller(planner.resources(), venv, python);
     this.manifest = new InstallManifest(venv.folder(), request.input());
     this.environment = readEnvironment();
     this.foreign =
@@ -117,7 +117,7 @@ public final class InstallStep {
       EnvironmentReport report =
           converge(
               new ExtraneousPackages(request, target.part(), parsed, oldLock, python.markers()));
-      UvSettings uv = UvSettings.of(request.input(), planner.context().environment());
+      UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
       }
@@ -127,7 +127,7 @@ public final class InstallStep {
             .ifPresent(log::onEvent);
       }
       // The installed files are hard links into uv's cache, so deleting that changes their ctime.
-      planner.context().store().awaitAsyncDeletions();
+      planner.resources().store().awaitAsyncDeletions();
       log.memory().recordWrite(venv.folder());
       log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG));
       venv.tool().stream()

@@ -47,7 +47,7 @@ public record InstallTarget(
 
   private static InstallTarget of(SyncPlan plan, BuildPlanner planner) {
     SyncRequest request = plan.request();
-    ProjectEnvironment environment = ProjectEnvironment.find(request, planner.context());
+    ProjectEnvironment environment = ProjectEnvironment.find(request, planner.resources());
     DependencyFileReader.ParsedFile input = plan.project().input();
     Path cwd = PathCanonicalizer.of(Path.of(""));
     PackageInstallFilter part =
@@ -86,7 +86,7 @@ public record InstallTarget(
             + platforms.getFirst());
     List<RequirementLine> lines =
         part.selectRequirements(input, request.build().packages().selection(), python.markers());
-    UvSettings uv = UvSettings.of(request.input(), planner.context().environment());
+    UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
     uv.warnings(input, part, request.build().packages().selection(), !environment.exists())
         .forEach(planner.listener()::warn);
     if (!input.supportsEnvironment(python.markers())) {
@@ -108,14 +108,14 @@ public record InstallTarget(
   private static PythonInterpreter python(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
-    SharedBuildResources host = finder.planner().context();
+    SharedBuildResources host = finder.planner().resources();
     Function<Path, PythonInterpreter> probe =
         program ->
             PythonInterpreter.probe(
                 program.toString(),
                 host.environment(),
                 ProgramRunner.HOST,
-                host.hostFileCache());
+                host.fileCache());
     List<String> chosen =
         finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();
     List<LockedInterpreter> pythons =
@@ -187,14 +187,14 @@ public record InstallTarget(
           request.input(),
           request.installer().executableName() + " cannot make its environment",
           "correct that, and run asaman sync again");
-      venv = ProjectEnvironment.find(request, planner.context());
+      venv = ProjectEnvironment.find(request, planner.resources());
     }
     // Poetry or PDM may be configured not to create environments, but still use an existing
     // `.venv`.
     if (!venv.exists()) {
       new ProjectEnvironment(request, Optional.of(venv.folder()), tool).requireCreatable();
-      new EnvironmentInstaller(planner.context(), venv, python).create();
-      venv = ProjectEnvironment.find(request, planner.context());
+      new EnvironmentInstaller(planner.resources(), venv, python).create();
+      venv = ProjectEnvironment.find(request, planner.resources());
     }
     if (!venv.exists()) {
       throw AsamanException.badFile(

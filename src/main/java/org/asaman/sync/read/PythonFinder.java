@@ -48,7 +48,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   public Stream<RequestedPythonVersion> requested() {
     return Stream.concat(
             ofUvVariable().stream(),
-            new ProjectPythonFinder(List.of(), planner.context().environment())
+            new ProjectPythonFinder(List.of(), planner.resources().environment())
                 .readRequests(request.input(), planner.listener()).stream())
         .filter(python -> python.minor().contains("."));
   }
@@ -77,7 +77,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
 
   /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
   public Optional<PythonInterpreter> uvProgram() {
-    SharedBuildResources host = planner.context();
+    SharedBuildResources host = planner.resources();
     return uvPython()
         .filter(name -> RequestedPythonVersion.parse(Path.of(""), name).isEmpty())
         .flatMap(name ->
@@ -94,11 +94,11 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 PathCanonicalizer.of(program).toString(),
                 host.environment(),
                 ProgramRunner.HOST,
-                host.hostFileCache()));
+                host.fileCache()));
   }
 
   private Optional<String> uvPython() {
-    return UvSettings.of(request.input(), planner.context().environment())
+    return UvSettings.of(request.input(), planner.resources().environment())
         .python()
         .filter(_ -> request.build().pythons().isEmpty());
   }

@@ -60,7 +60,7 @@ final class BuildPlannerTest {
 
   @AfterEach
   void closeStore() {
-    planner.context().store().close();
+    planner.resources().store().close();
   }
 
   private Path writeRequirements(String name, String lines) throws IOException {
@@ -209,7 +209,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void hermeticFlagCreatesMissingLockFilesButKeepsExistingOnes() throws IOException {
+  void hermeticBuildFindsMissingLocksAndRejectsNonHermeticOnes() throws IOException {
     Path unlockedFile = writeRequirements("plain", TINY_REQUIREMENT);
     BuildRequest request =
         request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));

@@ -23,7 +23,7 @@ class RemoteBuildConnectionsTest {
 
   private final List<ProgressEvent> events = new ArrayList<>();
 
-  private static SharedBuildResources buildContext(
+  private static SharedBuildResources createResources(
       CacheStore store, Map<String, String> environment) {
     return new SharedBuildResources("asaman", Path.of("uv"), store, environment);
   }
@@ -38,9 +38,9 @@ class RemoteBuildConnectionsTest {
             RemoteBuildConnections.open(
                 List.of(cacheServer),
                 CachePolicy.USE,
-                buildContext(store, environment),
+                createResources(store, environment),
                 events::add)) {
-      return connections.firstCluster().isPresent();
+      return connections.firstClient().isPresent();
     }
   }
 

@@ -134,7 +134,8 @@ final class DependencyFileReaderTest {
   }
 
   /// The extras `old` and `new` and the group `dev` each require a different version of `idna`.
-  /// `requests` also depends on `idna`, and must get the selected version.
+  /// `requests` also depends on `idna`, and must get the selected version. uv expresses this with
+  /// markers such as `extra == 'extra-3-app-old'`.
   @ParameterizedTest
   @CsvSource({"'', '', 3.10", "old, '', 3.7", "new, '', 3.10", "'', dev, 3.6"})
   void selectedExtraOrGroupDeterminesVersionOfTransitiveDependency(String extra, String group, String version)

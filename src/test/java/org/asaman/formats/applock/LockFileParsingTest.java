@@ -107,7 +107,7 @@ final class LockFileParsingTest {
 
   @ParameterizedTest
   @MethodSource("lockFileNames")
-  void listsLockedPackagesExceptRootProject(String fileName) throws IOException {
+  void listsLockedPackagesExceptWorkspaceProjects(String fileName) throws IOException {
     Path lock = write(fileName, LOCKS_BY_FILE_NAME.get(fileName));
     List<RequirementLine> lines = read(lock, INSTALL_SELECTION);
     assertThat(problems).isEmpty();
@@ -131,8 +131,8 @@ final class LockFileParsingTest {
                 write(fileName, LOCKS_BY_FILE_NAME.get(fileName)),
                 GroupAndExtraSelection.BUILD_DEFAULTS))
         .map(SkippedDependencyReport::displayName)
-        // The sample poetry.lock declares the package "repo" as a local folder, so the reader
-        // leaves it out.
+        // The sample poetry.lock declares the package "repo" as a local folder, so a build leaves
+        // it out.
         .isEqualTo(
             fileName.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
     assertThat(problems).singleElement().isInstanceOf(Problem.InvalidInput.class);

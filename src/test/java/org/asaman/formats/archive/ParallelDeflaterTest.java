@@ -89,7 +89,7 @@ class ParallelDeflaterTest {
   }
 
   @Test
-  void compressesAboutAsWellAsZlib() throws IOException {
+  void shrinksTextAndBarelyExpandsRandomData() throws IOException {
     assertThat(deflate(randomText(new Random(2), 500_000))).hasSizeLessThan(250_000);
     assertThat(deflate(new byte[500_000])).hasSizeLessThan(1_000);
     byte[] randomBytes = new byte[500_000];

@@ -39,9 +39,9 @@ class ZstdDecompressorTest {
   private static byte[] decompress(byte[]... parts) throws IOException {
     ByteArrayOutputStream input = new ByteArrayOutputStream();
     Arrays.stream(parts).forEach(input::writeBytes);
-    ArchiveValidationRules context =
+    ArchiveValidationRules rules =
         new ArchiveValidationRules("layer", ArchiveValidationMode.ROOTFS, RootfsArchiveReader.LIMITS);
-    try (var in = new ZstdDecompressor(new ByteArrayInputStream(input.toByteArray()), context)) {
+    try (var in = new ZstdDecompressor(new ByteArrayInputStream(input.toByteArray()), rules)) {
       return in.readAllBytes();
     }
   }

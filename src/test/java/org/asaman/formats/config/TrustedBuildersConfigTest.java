@@ -99,7 +99,7 @@ final class TrustedBuildersConfigTest {
 
   @ParameterizedTest
   @CsvSource({"0, from 1 to 2", "3, from 1 to 2"})
-  void requiresQuorumSettingBetweenOneAndNumberOfBuilders(int quorum, String expectedMessage) {
+  void rejectsMissingOrOutOfRangeQuorum(int quorum, String expectedMessage) {
     assertThatThrownBy(() ->
             read(trustTable(quorum) + builderTable("name = 'lab'; key = 'ONE'; evidence = 'e'")))
         .hasMessageContaining(expectedMessage);

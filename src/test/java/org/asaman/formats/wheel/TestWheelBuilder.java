@@ -89,7 +89,6 @@ final class TestWheelBuilder {
     });
   }
 
-  /// Returns the RECORD line for a file with this content.
   static String recordLine(String path, String content) {
     return recordLine(path, content.getBytes(UTF_8));
   }

@@ -80,7 +80,7 @@ public record InstallText(
     if (!folder().equals(Path.of("wheels"))) {
       words.addAll(List.of("-w", folder()));
     }
-    if (!request.pythons().isEmpty() && python().context().isHost()) {
+    if (!request.pythons().isEmpty() && python().programRunner().isHost()) {
       words.addAll(List.of("--python", request.pythons().getFirst()));
     }
     words.addAll(request.packages().selection().toOptions());

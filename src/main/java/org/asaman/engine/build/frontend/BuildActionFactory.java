@@ -46,7 +46,7 @@ public final class BuildActionFactory {
   private final CacheStore store;
   private final PythonInterpreter interpreter;
   private final BuildEnvironmentVariables variables;
-  private final BuildTimeouts timeout;
+  private final BuildTimeouts timeouts;
   private final String runnerScript;
   private final Path basePrefix;
 
@@ -57,12 +57,12 @@ public final class BuildActionFactory {
   private final TargetSystem system;
 
   public BuildActionFactory(
-      SharedBuildResources context,
+      SharedBuildResources resources,
       TargetSystem system,
       BuildSettings settings,
       SandboxKind sandbox) {
     this.system = system;
-    this.store = context.store();
+    this.store = resources.store();
     this.interpreter = system.python();
     Path python = settings.isolation() ? interpreter.binary() : interpreter.executable();
     this.basePrefix =
@@ -77,14 +77,14 @@ public final class BuildActionFactory {
                 .toolchain()
                 .map(toolchain -> toolchain.spec().environmentVariables())
                 .orElse(Map.of()));
-    this.timeout = settings.timeout();
+    this.timeouts = settings.timeout();
     this.runnerScript = loadRunnerScript(interpreter.platform());
     this.interpreterCacheKey =
         interpreter.fingerprint()
             + (settings.isolation()
                 ? ""
                 : "\nwith its own packages\n"
-                    + interpreter.listInstalledPackages(context.environment()))
+                    + interpreter.listInstalledPackages(resources.environment()))
             + (sandbox == SandboxKind.NONE ? "\nwithout a sandbox\n" : "");
   }
 
@@ -158,7 +158,7 @@ public final class BuildActionFactory {
         source.config().allowsNetwork()
             ? executionProperties(source.pins(), variant).with(SandboxExecutionSettings.NETWORK, "host")
             : executionProperties(source.pins(), variant),
-        source.config().timeout().map(BuildTimeouts::of).orElse(timeout));
+        source.config().timeout().map(BuildTimeouts::of).orElse(timeouts));
   }
 
   /// Returns a copy of a build step whose cache key includes the system's compilers and libraries.

@@ -160,8 +160,8 @@ public final class BuildActionRunner {
   /// Returns the local or remote executor for a package's build commands.
   ///
   /// Remote workers have no network access, so a command that needs the network falls back to this
-  /// machine. The fallback is allowed only with a container image (`--root`), which gives local and
-  /// remote builds the same system files.
+  /// machine. The fallback requires a custom root file system (`--root` or `--hermetic`), which
+  /// gives local and remote builds the same system files.
   public BuildActionExecutor executorFor(SourcePackage source) {
     return executorFor(source.pins());
   }

@@ -65,7 +65,8 @@ public record BuildFrontend(
   /// @param environment the build's virtual environment; empty with `--no-isolation`
   /// @param satisfiedRequirements the build requirements confirmed to be installed; absent if no
   ///   check ran
-  /// @param dynamicRequirements the result of `get_requires_for_build_wheel`
+  /// @param dynamicRequirements the requirements that `get_requires_for_build_wheel` added to the
+  ///   declared ones
   /// @param previousAttempts earlier calls that stopped because the backend needed more build
   ///   requirements
   public record Attempt(

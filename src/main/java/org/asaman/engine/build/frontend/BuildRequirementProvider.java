@@ -26,7 +26,8 @@ public sealed interface BuildRequirementProvider {
   /// Installs exactly the build tools listed in `pinFile`, such as asaman's lock file, without
   /// running a resolver.
   ///
-  /// @param dynamicRequirements the saved result of `get_requires_for_build_wheel`
+  /// @param dynamicRequirements the additional requirements that the build backend requested when
+  ///   the tools were pinned
   /// @param allowedRequirements build tools to accept even if the package does not declare them
   /// @param crates the pinned Rust crates; empty to use the package's own `Cargo.lock`
   record Locked(

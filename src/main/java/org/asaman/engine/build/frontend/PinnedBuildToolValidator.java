@@ -24,8 +24,10 @@ public final class PinnedBuildToolValidator {
   private final List<String> configuredPythonVersions;
   private final ComputeOnceMap<Digest, List<Requirement>> dependencyCache = new ComputeOnceMap<>();
 
-  /// @param configuredPythonVersions the exact Python versions in the user's settings, such as
-  ///   `3.12.4`; empty if the settings allow any version
+  /// Creates a validator for the Python interpreter that `markers` describes.
+  ///
+  /// @param configuredPythonVersions the exact Python versions that the user's settings allow, such
+  ///   as `3.12.4`; empty if they allow any version
   public PinnedBuildToolValidator(
       CacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
     this.configuredPythonVersions = configuredPythonVersions;

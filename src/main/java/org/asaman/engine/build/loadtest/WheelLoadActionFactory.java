@@ -61,8 +61,8 @@ public record WheelLoadActionFactory(
   ///
   /// @param prebuiltBinaries the binaries that came prebuilt in the sdist. They may be for other
   ///   platforms
-  /// @param selfContained true if the wheel must bundle every shared library that it needs, except
-  ///   those in `systemLibraries`
+  /// @param selfContained true if the wheel must bundle the shared libraries that it needs, except
+  ///   for basic ones such as glibc, GPU drivers, and those in `systemLibraries`
   record WheelUnderTest(
       Release release,
       Digest digest,

@@ -408,7 +408,7 @@ public record WheelLoadChecker(
   /// Returns the path of the library that failed to load, if one of the build's conda packages
   /// contains it.
   private Optional<String> findPinnedLibrary(WheelLoadFailure failure, SourcePackage source) {
-    return system.libraries(source.pins()).readCondaLibraryOwners().keySet().stream()
+    return system.libraryInspector(source.pins()).readCondaLibraryOwners().keySet().stream()
         .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
         .map(path -> path.replaceFirst("^/\\w+/", ""))
         .findFirst();

@@ -97,7 +97,7 @@ public final class IncompleteWheelCheck {
         new Lazy<>(() ->
             new PublishedWheelFileList(
                 List.copyOf(
-                    system.libraries(wheel.source().pins()).readCondaLibraryOwners().keySet())));
+                    system.libraryInspector(wheel.source().pins()).readCondaLibraryOwners().keySet())));
     missingLibraries.stream()
         .collect(
             Collectors.groupingBy(
@@ -147,7 +147,7 @@ public final class IncompleteWheelCheck {
     String fallbackHint = publishedWheelHint(wheel);
     if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
       return "its build probably missed a library, a compiler or a switch; "
-          + system.packageNames().missingExtensionHint(wheel.source().settingsLocation())
+          + system.distroPackageLookup().missingExtensionHint(wheel.source().settingsLocation())
           + ", or "
           + fallbackHint;
     }

@@ -40,7 +40,7 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
   public static Optional<LastBuildResultCache> of(
       BuildPlan plan,
       Supplier<String> machineState,
-      SharedBuildResources context,
+      SharedBuildResources resources,
       ProgressListener listener) {
     BuildRequest request = plan.request();
     BuildSettings settings = request.settings();
@@ -81,10 +81,10 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
                     plan.packages().stream().map(PackageBuildPlan::installer))
                 .map(PackageManagerBuildConfig::fingerprint)
                 .toList());
-    LastRunCache runCache = new LastRunCache(context, key, listener);
+    LastRunCache runCache = new LastRunCache(resources, key, listener);
     request.sdists().forEach(runCache::watch);
     findLinksFolders.forEach(runCache::watch);
-    return Optional.of(new LastBuildResultCache(runCache, context.store(), settings.output()));
+    return Optional.of(new LastBuildResultCache(runCache, resources.store(), settings.output()));
   }
 
   /// A wheel that the previous build produced. Do not rename these fields: they are the JSON keys

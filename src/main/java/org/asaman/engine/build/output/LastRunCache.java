@@ -96,9 +96,9 @@ public final class LastRunCache implements ProgressListener {
   ///
   /// @param keyParts the values that make up the cache key, such as the command's options. Need not
   ///   include files or environment variables, which this class tracks itself
-  public LastRunCache(SharedBuildResources context, List<?> keyParts, ProgressListener listener) {
-    this.store = context.store();
-    this.environment = TrackedEnvironmentVariables.of(context.environment());
+  public LastRunCache(SharedBuildResources resources, List<?> keyParts, ProgressListener listener) {
+    this.store = resources.store();
+    this.environment = TrackedEnvironmentVariables.of(resources.environment());
     this.key = Digest.ofUtf8("run 9\n" + Path.of("").toAbsolutePath() + "\n" + keyParts);
     this.listener = listener;
   }
@@ -125,7 +125,7 @@ public final class LastRunCache implements ProgressListener {
             FileDependentResultCache.fingerprintTree(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
       }
     }
-    FileAccessTracker.forEachQuery((query, firstResult) -> {
+    FileAccessTracker.forEachProbe((query, firstResult) -> {
       if (!isWatched.test(query.path())) {
         // Record the state in which the command first saw each file, so that an edit during the run
         // invalidates the cached result.

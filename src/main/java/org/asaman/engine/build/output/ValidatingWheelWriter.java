@@ -46,9 +46,9 @@ public record ValidatingWheelWriter(
     WheelBuilder builder,
     IncompleteWheelCheck incompleteCheck,
     PublishedWheelDownloader wheelDownloader,
-    WheelWarningReporter warnings,
+    WheelWarningReporter warningReporter,
     YankedReleaseCheck yankedCheck,
-    WheelLoadChecker loadTester,
+    WheelLoadChecker loadChecker,
     DependencyWheelFinder completedWheels,
     ReusableWheelRegistry reusableWheels,
     Supplier<Set<WheelTag>> supportedTags,
@@ -60,21 +60,21 @@ public record ValidatingWheelWriter(
     PackageBuildOutcome finish() throws InterruptedException;
   }
 
-  /// Returns a handler that passes each built wheel to this object, and then to `nextHandler`.
+  /// Returns a callback that passes each built wheel to this writer, and then to `nextCallback`.
   ///
-  /// @param pendingOutcomes receives the result of each call to this object's [#onBuilt]
+  /// @param pendingOutcomes receives the result of each call to this writer's [#onBuilt]
   public <T> BuildCompletionCallback<T> andThen(
-      BuildCompletionCallback<T> nextHandler, Collection<PendingOutcome> pendingOutcomes) {
+      BuildCompletionCallback<T> nextCallback, Collection<PendingOutcome> pendingOutcomes) {
     return new BuildCompletionCallback<>() {
       @Override
       public T onBuilt(BuiltWheel wheel) throws InterruptedException {
         pendingOutcomes.add(ValidatingWheelWriter.this.onBuilt(wheel));
-        return nextHandler.onBuilt(wheel);
+        return nextCallback.onBuilt(wheel);
       }
 
       @Override
       public T onFailure(PackageBuildOutcome.Failed failure) {
-        return nextHandler.onFailure(failure);
+        return nextCallback.onFailure(failure);
       }
     };
   }
@@ -96,7 +96,7 @@ public record ValidatingWheelWriter(
     List<PackageBuildOutcome> failures = new ArrayList<>();
     for (Path file : files) {
       Release release = WheelName.of(file).release();
-      loadTester
+      loadChecker
           .testOnOtherPython(release, FileDependentResultCache.put(PathCanonicalizer.of(file), store), completedWheels)
           .ifPresent(problem ->
               failures.add(
@@ -110,7 +110,7 @@ public record ValidatingWheelWriter(
       throws InterruptedException {
     if (outcome instanceof PackageBuildOutcome.Published wheel) {
       try {
-        loadTester.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
+        loadChecker.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
       } catch (AsamanException e) {
         listener.warn(wheel.subject() + ": not tried: " + ProblemFormatter.oneLine(e.problem()));
       }
@@ -170,7 +170,7 @@ public record ValidatingWheelWriter(
 
   @Override
   public PendingOutcome onBuilt(BuiltWheel builtWheel) throws InterruptedException {
-    warnings.report(builtWheel);
+    warningReporter.report(builtWheel);
     yankedCheck.check(builtWheel);
     WheelCheckResults checks = incompleteCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
@@ -192,17 +192,17 @@ public record ValidatingWheelWriter(
       BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
       throws InterruptedException {
     try {
-      WheelLoadChecker.Verdict loadTest =
-          loadTester.testBuilt(
+      WheelLoadChecker.Verdict verdict =
+          loadChecker.testBuilt(
               builtWheel,
               completedWheels.resolveDependencies(builtWheel),
               incompleteCheck.publishedPaths(builtWheel.source()));
-      return loadTest
+      return verdict
           .rejection()
           .map(problem ->
-              reportFailure(builtWheel, problem, startNanos, Optional.of(loadTest.result())))
+              reportFailure(builtWheel, problem, startNanos, Optional.of(verdict.result())))
           .orElseGet(
-              () -> writeWheel(builtWheel, checks.withLoadResult(loadTest.result()), startNanos));
+              () -> writeWheel(builtWheel, checks.withLoadResult(verdict.result()), startNanos));
     } catch (AsamanException e) {
       return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
     }

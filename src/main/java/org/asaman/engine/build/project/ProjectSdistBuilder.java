@@ -35,7 +35,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// Builds an sdist from a project folder. If the sdist is meant for publishing, also warns about
 /// obstacles to reproducing it, such as uncommitted changes.
 public record ProjectSdistBuilder(
-    SharedBuildResources context,
+    SharedBuildResources resources,
     BuildSettings settings,
     PythonInterpreter python,
     SourceFetcher sourceFetcher,
@@ -55,8 +55,8 @@ public record ProjectSdistBuilder(
             projectFolder,
             settings.output(),
             isRelease(),
-            context.store(),
-            context.environment(),
+            resources.store(),
+            resources.environment(),
             listener,
             OperatingSystem.current());
     return new ProjectSnapshot(
@@ -65,7 +65,7 @@ public record ProjectSdistBuilder(
             checkout.files(),
             projectFolder,
             SdistBuildSettingsReader.read(
-                projectFolder, checkout.subdirectory(), context.environment())));
+                projectFolder, checkout.subdirectory(), resources.environment())));
   }
 
   /// Builds the project's sdist, or reuses `existingSdist`. A run for several Python versions needs
@@ -103,7 +103,7 @@ public record ProjectSdistBuilder(
     return new LocalProjectSdist(
         buildResult,
         new SdistFetchRequest.LocalFile(
-            sdistBuilder.materialize(buildResult, context.store().createTempFolder("project")),
+            sdistBuilder.materialize(buildResult, resources.store().createTempFolder("project")),
             plan.installer().config(),
             SourcePackage.Kind.PROJECT_SDIST),
         pins);
@@ -118,7 +118,7 @@ public record ProjectSdistBuilder(
             projectFolder,
             installerConfig.withSourcesOf(
                 InstallerConfigReader.readForProject(
-                    projectFolder, context.environment(), python.markers())));
+                    projectFolder, resources.environment(), python.markers())));
     ProjectSnapshot snapshot = readProject(projectFolder);
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
     return wheelBuilder.build(
@@ -197,7 +197,7 @@ public record ProjectSdistBuilder(
     warnAboutFiles(
         "untracked files in " + sdist.fileName(),
         checkout.findUntrackedFiles(
-            SdistFileListing.read(sdist.fileName(), sdist.digest(), context.store())),
+            SdistFileListing.read(sdist.fileName(), sdist.digest(), resources.store())),
         "commit or remove them");
   }
 

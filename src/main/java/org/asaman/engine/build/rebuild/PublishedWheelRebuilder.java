@@ -61,7 +61,7 @@ import org.asaman.formats.requirements.Release;
 /// @param rebuilderFactory creates an instance that uses other compilers
 public record PublishedWheelRebuilder(
     BuildPlan plan,
-    SharedBuildResources context,
+    SharedBuildResources resources,
     UvRunner uv,
     SourceFetcher sourceFetcher,
     BuildToolSelector toolSelector,
@@ -275,7 +275,7 @@ public record PublishedWheelRebuilder(
                         lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
-        context.withSourceLock(
+        resources.withSourceLock(
             source.tree(),
             () ->
                 wheelBuilder.build(

@@ -35,7 +35,7 @@ public record AuditwheelRunner(
     TargetSystem system,
     BuildActionFactory actionFactory,
     BuildActionRunner runner,
-    BuildTimeouts timeout) {
+    BuildTimeouts timeouts) {
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
@@ -133,7 +133,7 @@ public record AuditwheelRunner(
         inputRoot.store(store),
         actionFactory.hostCacheKey(runner.systemToolchain()),
         actionFactory.executionProperties(source.pins(), variant),
-        timeout);
+        timeouts);
   }
 
   /// Returns the error for an auditwheel run that failed unexpectedly, including the last lines of

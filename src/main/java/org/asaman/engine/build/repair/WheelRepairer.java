@@ -68,8 +68,9 @@ public record WheelRepairer(
   /// Bundles shared libraries into a wheel or strips its binaries, as options such as `--repair`
   /// request. Returns empty if there is nothing to do.
   ///
-  /// Skips wheels tagged `any`, except in `--hermetic` builds where the wheel has compiled code or
-  /// the user has configured files to add (`include`).
+  /// Wheels tagged `any` are normally skipped. A `--hermetic` build still repairs them if they have
+  /// compiled code or an `include` setting, unless it uses the first version of asaman's build
+  /// rules.
   public Optional<RepairedWheel> repairIfNeeded(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
@@ -166,7 +167,7 @@ public record WheelRepairer(
       BuildEnvironmentFactory.PreparedEnvironment environment)
       throws InterruptedException {
     String platform = settings.platform().orElseThrow();
-    SystemLibraryInspector systemLibraries = system.libraries(source.pins());
+    SystemLibraryInspector systemLibraries = system.libraryInspector(source.pins());
     AuditwheelRunner.Response response =
         runner.execute(
             source,
@@ -261,7 +262,7 @@ public record WheelRepairer(
     for (JsonNode file : json.path("included")) {
       String path = file.path("path").asString("");
       system
-          .libraries(source.pins())
+          .libraryInspector(source.pins())
           .digest(path)
           .ifPresent(digest ->
               grafts.add(

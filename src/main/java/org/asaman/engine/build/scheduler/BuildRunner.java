@@ -36,20 +36,20 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
   private final BuildToolPrefetcher prefetcher;
   private final BuildSettings settings;
   private final WheelBuilder builder;
-  private final BuildCompletionCallback<T> handler;
+  private final BuildCompletionCallback<T> callback;
   private final ProgressListener listener;
 
   public BuildRunner(
       BuildToolPrefetcher prefetcher,
       BuildSettings settings,
       WheelBuilder builder,
-      BuildCompletionCallback<T> handler,
+      BuildCompletionCallback<T> callback,
       ProgressListener listener,
       List<PackageBuildPlan> packages) {
     this.prefetcher = prefetcher;
     this.settings = settings;
     this.builder = builder;
-    this.handler = handler;
+    this.callback = callback;
     this.listener = listener;
     this.taskGraph =
         settings.buildsToolsFromSource()
@@ -91,7 +91,7 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
             switch (result) {
               case TaskResult.Built<T> built -> built.outcome().stream();
               case TaskResult.Reused<T> reused -> Stream.of(reused.outcome());
-              case TaskResult.Failed<T> failed -> Stream.of(handler.onFailure(failed.failure()));
+              case TaskResult.Failed<T> failed -> Stream.of(callback.onFailure(failed.failure()));
             })
         .toList();
   }
@@ -107,14 +107,14 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
     PackageBuildPlan plan = taskGraph.plans().get(task);
     Optional<T> existingOutcome =
         task < taskGraph.requestedCount() && !taskGraph.hasDependents(task)
-            ? handler.findExisting(source)
+            ? callback.findExisting(source)
             : Optional.empty();
     if (existingOutcome.isPresent()) {
       resultsByTask.put(task, new TaskResult.Reused<>(existingOutcome.get()));
       return false;
     }
     if (!taskGraph.isBuildToolOnly(task)) {
-      prefetcher.runInBackground(() -> handler.prepare(source));
+      prefetcher.runInBackground(() -> callback.prepare(source));
     }
     if (taskGraph.dependencyGraph(plan).isEmpty()) {
       prefetcher.prefetch(plan, source);
@@ -171,11 +171,11 @@ public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
     resultsByTask.put(
         task,
         new TaskResult.Built<>(
-            wheel, isBuildToolOnly ? Optional.empty() : Optional.of(handler.onBuilt(wheel))));
+            wheel, isBuildToolOnly ? Optional.empty() : Optional.of(callback.onBuilt(wheel))));
   }
 
   @Override
-  public boolean needsErrorLocation(int task) {
+  public boolean needsErrorContext(int task) {
     return taskGraph.isBuildToolOnly(task);
   }
 

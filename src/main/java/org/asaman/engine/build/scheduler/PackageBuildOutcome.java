@@ -97,7 +97,7 @@ public sealed interface PackageBuildOutcome {
     return outcomes.stream().filter(Wheel.class::isInstance).map(Wheel.class::cast).toList();
   }
 
-  /// A package that failed to build, or whose wheel could not be imported.
+  /// A package that could not be downloaded or built, or whose wheel was rejected.
   ///
   /// @param project the package name; empty if unknown, as for a bare URL or path
   /// @param load the result of the import test, if that test caused the failure

@@ -67,9 +67,9 @@ public final class PackageBuildPipeline {
     void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
         throws InterruptedException;
 
-    /// Returns true if an error from [#execute] should include the location of the package's
-    /// requirement, such as line 3 of `requirements.txt`.
-    boolean needsErrorLocation(int task);
+    /// Returns true if an error from [#execute] should say why the package is needed, for example
+    /// as a build tool of another package.
+    boolean needsErrorContext(int task);
 
     void onFailure(int task, PackageBuildOutcome.Failed failure);
   }
@@ -95,8 +95,9 @@ public final class PackageBuildPipeline {
     this.pendingSources = new CountDownLatch(plans.size());
   }
 
-  /// Returns how many multi-core builds (Ninja, Cargo) may run at once: two if there is enough
-  /// memory, and otherwise one. Each such build starts one compiler process per core.
+  /// Returns how many multi-core builds (Ninja, Cargo) may run at once. Each starts one compiler
+  /// process per core. A second build uses the cores that the first leaves idle, so two are allowed
+  /// if there is memory for both.
   private static int maxMultiCoreBuilds() {
     long totalMemoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
@@ -133,7 +134,7 @@ public final class PackageBuildPipeline {
     runRecordingFailure(
         task,
         plans.get(task).sdistRequest().subject(),
-        /* addLocation= */ true,
+        /* addContext= */ true,
         () -> {
           Optional<SourcePackage> source = fetchSource(task);
           pinningPermits.acquire();
@@ -198,7 +199,7 @@ public final class PackageBuildPipeline {
     runRecordingFailure(
         task,
         source.subject(),
-        steps.needsErrorLocation(task),
+        steps.needsErrorContext(task),
         () -> steps.execute(task, source, this::awaitNewestUploadTime));
   }
 
@@ -213,7 +214,7 @@ public final class PackageBuildPipeline {
   }
 
   private void runRecordingFailure(
-      int task, String subject, boolean addLocation, ParallelTasks.InterruptibleRunnable step)
+      int task, String subject, boolean addContext, ParallelTasks.InterruptibleRunnable step)
       throws InterruptedException {
     long startNanos = System.nanoTime();
     try {
@@ -224,7 +225,7 @@ public final class PackageBuildPipeline {
       SdistFetchRequest sdistRequest = plans.get(task).sdistRequest();
       Problem problem = toProblem(subject, e);
       listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
-      Problem reportedProblem = addLocation ? sdistRequest.addContext(problem) : problem;
+      Problem reportedProblem = addContext ? sdistRequest.addContext(problem) : problem;
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
       steps.onFailure(
           task,

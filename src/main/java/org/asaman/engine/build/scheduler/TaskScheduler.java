@@ -58,13 +58,13 @@ final class TaskScheduler {
   /// Queues a task, which starts after its prerequisites have finished. Call either this method or
   /// [#skip] for every task.
   ///
-  /// @param estimatedDuration breaks ties when choosing the next task: the longest one starts first
+  /// @param estimatedCost breaks ties when choosing the next task: the costliest one starts first
   /// @param isMultiCore true if the task uses all CPU cores
-  synchronized void markReady(int task, long estimatedDuration, boolean isMultiCore) {
+  synchronized void markReady(int task, long estimatedCost, boolean isMultiCore) {
     if (isMultiCore) {
       multiCoreTasks.add(task);
     }
-    readyTaskCosts.put(task, estimatedDuration);
+    readyTaskCosts.put(task, estimatedCost);
     notifyAll();
   }
 

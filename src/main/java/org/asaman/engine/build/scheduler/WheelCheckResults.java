@@ -11,7 +11,8 @@ import org.asaman.engine.build.loadtest.WheelLoadResult;
 ///   skipped
 /// @param lacksLibraries the shared libraries that only the index's wheel contains
 /// @param copied the binaries that the build copied from the sdist instead of compiling them
-/// @param load the result of importing the new wheel in Python; absent if that test was skipped
+/// @param load the result of importing the new wheel in Python; absent if the wheel needs no such
+///   test
 public record WheelCheckResults(
     Optional<List<String>> lacks,
     List<String> lacksLibraries,

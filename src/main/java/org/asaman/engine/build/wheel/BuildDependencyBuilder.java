@@ -58,7 +58,8 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 
 /// Builds a package's build requirements ("tools") from source. This is needed if a tool has no
-/// usable wheel, is listed in `no-binary`, or comes from a folder, git repository or URL.
+/// usable wheel, is patched, is listed in `no-binary`, or comes from a folder, git repository or
+/// URL.
 public final class BuildDependencyBuilder {
   /// Building a tool from source may require building another tool first. This limits the depth of
   /// that chain, so that one sdist cannot trigger endless builds.

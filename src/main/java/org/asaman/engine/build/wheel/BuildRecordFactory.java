@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.Requirement;
 
 /// Creates a wheel's build record, which lists every input of its build.
 public record BuildRecordFactory(
-    SharedBuildResources context,
+    SharedBuildResources resources,
     TargetSystem system,
     BuildSettings settings,
     BuildEnvironmentVariables variables,
@@ -45,7 +45,7 @@ public record BuildRecordFactory(
     SortedMap<String, String> environment = variables.forBuild(source, BuildVariant.NONE);
     String path = String.valueOf(environment.remove(PATH));
     LockedCrates crates =
-        RustCrateProvider.toLockedCrates(wheel.attempt().crates(), context.store());
+        RustCrateProvider.toLockedCrates(wheel.attempt().crates(), resources.store());
     return new BuildRecord(
         new BuildRecord.WheelFile(
             wheel.fileName(),
@@ -121,7 +121,7 @@ public record BuildRecordFactory(
     Optional<ExcludeNewerCutoff> cutoff = wheel.attempt().requirements().cutoff();
     SourcePackage.SdistFile sdist = wheel.source().sdist();
     return new BuildRecord.Run(
-        context.program(),
+        resources.program(),
         wheel.attempt().result().worker(),
         wheel.action().digest().toString(),
         Digest.ofUtf8(system.python().fingerprint()).hash(),

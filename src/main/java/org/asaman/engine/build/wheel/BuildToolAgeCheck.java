@@ -97,7 +97,8 @@ public record BuildToolAgeCheck(
     }
   }
 
-  /// Throws if the build uses a conda package that is newer than the `exclude-newer` date.
+  /// During `asaman verify`, throws if the build uses a conda package that is newer than the
+  /// `exclude-newer` date.
   ///
   /// Only warns about packages that all builds share, such as Python. `asaman sync` does not
   /// downgrade those when the date changes, so running it would not clear the error.

@@ -20,8 +20,10 @@ import org.asaman.formats.wheel.WheelNormalizationNote;
 ///   auditwheel's changes only with `--hermetic`
 /// @param prebuiltBinaries the native files that the build copied unchanged from the sdist
 /// @param changes what asaman changed to make the wheel reproducible
-/// @param action the sandboxed command that built the wheel
+/// @param action the sandboxed command that built the wheel. For a pure Python wheel, its cache key
+///   omits the system's compilers
 /// @param cached true if neither the build backend nor auditwheel had to run
+/// @param startNanos the value of `System.nanoTime()` when the build started
 public record BuiltWheel(
     SourcePackage source,
     String fileName,

@@ -121,8 +121,8 @@ public record GitDependencyArchiver(
   /// Throws if a git dependency's actual version differs from `lockedVersion`. This matters because
   /// asaman chooses settings and patches by version.
   ///
-  /// Some packages derive their version from git tags, so a tag added after locking can change it.
-  /// Such a change is allowed if the same settings apply to both versions.
+  /// A git tag added after locking can change the version. A difference is therefore allowed if
+  /// hiding the newest tags restores `lockedVersion`, and the same settings apply to both versions.
   private void requireLockedVersion(
       Version lockedVersion,
       SdistFetchRequest.FromRequirement request,
@@ -147,9 +147,8 @@ public record GitDependencyArchiver(
         .equals(config.forPackage(target.project(), lockedVersion).lockLines())) {
       for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
         int count = hiddenTags;
-        // A git tag added after locking can change the package's version. Hide the newest `count`
-        // tags, and see whether that restores the locked version. A build error counts as a
-        // mismatch.
+        // Check whether hiding the newest `count` git tags restores the locked version. Some build
+        // backends fail without a tag, so a build error just counts as a mismatch.
         if (ValueOrProblem.capture(
                 request.subject(),
                 _ -> {},
@@ -190,8 +189,8 @@ public record GitDependencyArchiver(
   /// Returns the package version of a git dependency. If `pyproject.toml` has no static version,
   /// builds a wheel to find out.
   ///
-  /// @param hiddenTagCount how many of the newest git tags to hide from the build. Tools such as
-  ///   setuptools-scm derive the version from tags, so a tag added after locking could change it
+  /// @param hiddenTagCount how many of the newest git tags to hide from tools such as
+  ///   setuptools-scm
   private Version determineVersion(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,

@@ -29,7 +29,7 @@ import org.asaman.formats.wheel.WheelName;
 /// Builds one wheel: fetches the source, selects the build tools and calls the build backend. It
 /// then validates the wheel, rewrites it in reproducible form and runs auditwheel if needed.
 public record WheelBuilder(
-    SharedBuildResources context,
+    SharedBuildResources resources,
     PackageSourcePreparer sourcePreparer,
     BuildToolSelector toolSelector,
     BuildFrontend frontend,
@@ -65,7 +65,7 @@ public record WheelBuilder(
   public BuiltWheel buildExclusively(
       SourcePackage source, BuildRequirementProvider provider, WheelRepairSettings repairSettings)
       throws InterruptedException {
-    return context.withSourceLock(source.tree(), () -> build(source, provider, repairSettings));
+    return resources.withSourceLock(source.tree(), () -> build(source, provider, repairSettings));
   }
 
   public BuiltWheel build(
@@ -128,7 +128,7 @@ public record WheelBuilder(
       CachingWheelCanonicalizer.CanonicalForm canonicalForm) {}
 
   /// Post-processes a validated wheel. Where needed, this normalizes the file name, runs
-  /// auditwheel, and adds a build tag to the file name.
+  /// auditwheel, and adds a build tag. `asaman stress` repeats these steps for each rebuild.
   ///
   /// @param cachePolicy controls whether a cached auditwheel result is reused
   public ProcessedWheel postProcess(
@@ -175,6 +175,8 @@ public record WheelBuilder(
   }
 
   /// Throws if a wheel's platform tag or compiled code does not match the target platform.
+  ///
+  /// @param canonicalForm tells which binaries were copied from the sdist rather than compiled
   private void requireTargetPlatform(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
@@ -184,7 +186,7 @@ public record WheelBuilder(
             .buildStrategy()
             .findPlatformMismatch(
                 WheelName.parse(wheel.fileName()),
-                context.store().verifiedPath(wheel.digest()),
+                resources.store().verifiedPath(wheel.digest()),
                 canonicalForm.copied());
     if (error.isPresent()) {
       throw logs.wrongPlatformError(source, error.get());

@@ -29,6 +29,8 @@ public final class BestWheelSelector {
 
   private final Lazy<Map<WheelTag, Integer>> tagRanks;
 
+  /// Creates a selector for one interpreter.
+  ///
   /// @param tags the wheel tags that the interpreter supports, most preferred first; evaluated
   ///   lazily
   public BestWheelSelector(Supplier<List<WheelTag>> tags) {

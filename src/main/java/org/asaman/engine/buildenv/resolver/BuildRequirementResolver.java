@@ -99,6 +99,8 @@ public final class BuildRequirementResolver {
   private final CachePolicy cachePolicy;
   private final ComputeOnceMap<String, Resolution> resolutions = new ComputeOnceMap<>();
 
+  /// Creates a resolver for one run.
+  ///
   /// @param index a client for the same indexes that `uv` is configured with
   /// @param cachePolicy controls whether resolutions cached by earlier runs are reused
   public BuildRequirementResolver(
@@ -120,12 +122,12 @@ public final class BuildRequirementResolver {
   /// the interpreter.
   ///
   /// @param packageLabel the package being built, such as `foo 1.0`, for error messages
-  /// @param candidates the `--exclude-newer` dates to try in order, until resolution succeeds. They
-  ///   are computed lazily
+  /// @param dateProvider supplies the `--exclude-newer` dates to try in order, until resolution
+  ///   succeeds. It is not called if there is nothing to resolve
   public ResolvedBuildRequirements resolve(
       String packageLabel,
       List<Requirement> requirements,
-      ExcludeNewerDateProvider candidates,
+      ExcludeNewerDateProvider dateProvider,
       BuildToolConstraints constraints) {
     List<Requirement> applicable =
         requirements.stream()
@@ -136,7 +138,7 @@ public final class BuildRequirementResolver {
       return ResolvedBuildRequirements.NONE;
     }
     rejectUrlRequirements(packageLabel, applicable);
-    List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(List.of(candidates.first()));
+    List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(List.of(dateProvider.first()));
     for (int i = 0; i < cutoffs.size(); i++) {
       ExcludeNewerCutoff cutoff =
           cutoffs.get(i).applyCooldown(constraints.settings().excludeNewer(), clock.instant());
@@ -158,7 +160,7 @@ public final class BuildRequirementResolver {
         }
         case Resolution.Failed(UvError error, boolean fatal) -> {
           if (i == 0 && !fatal) {
-            candidates.all().stream().skip(1).forEach(cutoffs::add);
+            dateProvider.all().stream().skip(1).forEach(cutoffs::add);
             cutoffs.addAll(
                 constraints.retryCutoffsForInstallerConfig(
                     cutoffs.getFirst(), index, clock.instant()));

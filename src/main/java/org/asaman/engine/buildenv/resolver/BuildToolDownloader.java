@@ -48,8 +48,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     this.lockedFileLookup = lockedFileLookup;
   }
 
-  /// Returns a downloader that uses the URLs and hashes in asaman's lock file. It queries the index
-  /// only for requirements that are not locked.
+  /// Returns a downloader that uses the URLs and hashes in the build lock. It queries the index
+  /// only if a requirement is not locked, or if its locked URL fails.
   public BuildToolDownloader withLockedFiles(
       Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lookup) {
     return new BuildToolDownloader(store, index, interpreter, wheelSelector, lookup);
@@ -58,7 +58,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   /// Returns a provider that also verifies that the package index really publishes each wheel.
   /// Without this check, a tampered lock file could supply the URL and hash of any file.
   public BuildToolWheelProvider withIndexCheck(
-      LockedDistributionVerifier fileCheck, PinnedBuildInputsFile pinFile) {
+      LockedDistributionVerifier distributionVerifier, PinnedBuildInputsFile pinFile) {
     return (packageLabel, pin) -> {
       BuildToolWheel wheel = fetch(packageLabel, pin);
       Optional<URI> url =
@@ -69,7 +69,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                       .filter(file -> file.filename().equals(wheel.fileName()))
                       .findFirst())
               .map(DistributionFile::url);
-      fileCheck.requireListed(
+      distributionVerifier.requireListed(
           new LockedDistributionVerifier.Pin(
               pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
       return wheel;
@@ -144,10 +144,10 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     return files;
   }
 
-  /// Downloads a build tool's file and verifies its hash.
+  /// Downloads a build tool's file, and verifies every hash that `file` lists.
   ///
   /// @param fromLock true if the build lock lists the file. False if the file was found on the
-  ///   index, in which case it must also match `pin.hashes()`
+  ///   index, in which case it must also match one of `pin.hashes()`
   private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
     return fromLock
         ? index.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))

@@ -90,8 +90,8 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
   /// evaluate rarer ones differently.
   private static boolean isSupportedMarker(Marker marker) {
     return switch (marker) {
-      case Marker.Compound sequence ->
-          sequence.operands().stream().allMatch(BuildToolMetadata::isSupportedMarker);
+      case Marker.Compound compound ->
+          compound.operands().stream().allMatch(BuildToolMetadata::isSupportedMarker);
       case Marker.Comparison comparison ->
           SUPPORTED_COMPARISON_PATTERN.matcher(comparison.toString()).matches();
     };

@@ -21,7 +21,7 @@ import org.asaman.formats.wheel.WheelName;
 /// Predicts which release of a build tool, such as setuptools, uv would select. This lets
 /// [GreedyRequirementResolver] avoid starting uv.
 final class BuildToolVersionSelector {
-  /// A selected release, and the wheel to install for it.
+  /// A selected release, and its only wheel that the interpreter can install.
   record Candidate(PinnedBuildRequirement pin, DistributionFile wheel) {}
 
   private static final Pattern SUPPORTED_FILE_PATTERN = Pattern.compile(".*\\.(whl|tar\\.gz|zip)");
@@ -68,7 +68,7 @@ final class BuildToolVersionSelector {
       FallBackToUvException.throwUnless(
           version.local().isEmpty()
               && release.getValue().stream()
-                  .allMatch(file -> isSupportedByFastPath(file, versionText))
+                  .allMatch(file -> isSupportedFile(file, versionText))
               && unparsedFileNames.stream().noneMatch(file -> file.contains(versionText)));
       List<Hash> hashes = files.stream().map(file -> file.hashes().getFirst()).distinct().toList();
       PinnedBuildRequirement pin = new PinnedBuildRequirement(name, version, hashes);
@@ -97,7 +97,7 @@ final class BuildToolVersionSelector {
             .allMatch(clause -> Version.parse(clause.version()).compareTo(pythonVersion) <= 0);
   }
 
-  private boolean isSupportedByFastPath(DistributionFile file, String versionText) {
+  private boolean isSupportedFile(DistributionFile file, String versionText) {
     Version version =
         file.isWheel()
             ? WheelName.parse(file.filename()).version()

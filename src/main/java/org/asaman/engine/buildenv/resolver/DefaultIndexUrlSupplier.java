@@ -17,7 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
 /// Asks uv for the URL of its default package index, normally PyPI.
-public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache hostFileCache)
+public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache fileCache)
     implements Supplier<IndexUrl> {
   private static final Pattern DEFAULT_INDEX_PATTERN =
       Pattern.compile("--default-index\\s.*?(https://[\\w.-]+/simple)\\b", Pattern.DOTALL);
@@ -25,7 +25,7 @@ public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache hostFile
   @Override
   public IndexUrl get() {
     return IndexUrl.of(
-        hostFileCache.getOrRun(
+        fileCache.getOrRun(
             "default index of " + uv,
             () -> new FileDependentResultCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
   }

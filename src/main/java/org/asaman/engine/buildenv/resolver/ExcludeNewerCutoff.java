@@ -37,7 +37,8 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
     /// The cutoff was adjusted to satisfy the user's pip or uv settings, such as `exclude-newer =
     /// "7 days"` or a build constraint.
     INSTALLER,
-    /// The cutoff is the start of today (UTC), because no index has an upload time for the sdist.
+    /// The cutoff is the start of today (UTC). This is the fallback if the source has no known
+    /// date, or if the user's settings cannot be satisfied with an earlier cutoff.
     TODAY;
 
     /// Parses the lowercase name that [#toString] returns.

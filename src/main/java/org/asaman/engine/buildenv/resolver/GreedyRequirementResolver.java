@@ -32,8 +32,8 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// Resolves simple build requirements without the cost of starting uv.
 ///
 /// This resolver picks the newest matching release of each project, and never backtracks. If two
-/// requirements disagree about which release to pick, it gives up and the caller runs uv. Whenever
-/// it succeeds, its result is the same as uv's.
+/// requirements disagree about which release to pick, it gives up and the caller runs uv. If all
+/// agree, the order of the decisions cannot matter, so the result is the same as uv's.
 final class GreedyRequirementResolver {
   /// This resolver gives up after this many projects. Otherwise a malicious index could keep it
   /// downloading an endless chain of dependencies.

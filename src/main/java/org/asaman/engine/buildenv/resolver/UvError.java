@@ -13,10 +13,11 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// The stderr and exit code of a failed uv command.
+/// The stderr and exit code of a failed uv command. [#toException] removes colors, credentials and
+/// advice about uv's own options.
 ///
-/// To decide whether to retry, asaman looks only at the exit code and the wheel names in stderr.
-/// The wording of uv's messages may change between versions.
+/// uv's wording may change between versions. The resolver therefore decides whether to try again
+/// from the exit code and the wheel names in stderr.
 public record UvError(String stderr, int exitCode) {
   /// uv's exit code for unsatisfiable requirements. Other nonzero codes mean that uv could not
   /// finish.

@@ -23,7 +23,7 @@ final class UvInterpreterOptions {
   private UvInterpreterOptions() {}
 
   static List<String> forInterpreter(PythonInterpreter interpreter) {
-    if (interpreter.context().isHost()) {
+    if (interpreter.programRunner().isHost()) {
       return List.of("--python", interpreter.binary().toString());
     }
     if (!isCpython(interpreter)) {
@@ -43,7 +43,7 @@ final class UvInterpreterOptions {
   /// 2.30.
   static boolean describesExactly(PythonInterpreter interpreter) {
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
-    return interpreter.context().isHost()
+    return interpreter.programRunner().isHost()
         || (isCpython(interpreter)
             && machine(interpreter).matches(SUPPORTED_MACHINES_REGEX)
             && glibc.matches()

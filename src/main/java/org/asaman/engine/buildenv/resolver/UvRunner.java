@@ -79,8 +79,9 @@ public record UvRunner(
   /// URLs may contain credentials, so they are never put on the command line, where other users
   /// could read them.
   ///
-  /// uv downloads through a local proxy that asaman runs in two cases:
-  /// - Some packages have their own index. uv cannot enforce that for transitive dependencies.
+  /// In two cases, uv downloads through asaman's local proxy:
+  /// - The index settings need more than a list of URLs. For example, uv cannot assign a transitive
+  ///   dependency to a specific index.
   /// - The user has run `uv auth login`, or authentication has failed. The proxy then handles HTTP
   ///   401 and 403 in the same way as the rest of asaman.
   ChildProcess.ProcessResult compile(
@@ -167,30 +168,30 @@ public record UvRunner(
   /// Installs local wheels into a virtual environment, offline. Tells uv not to write installer
   /// metadata such as `.dist-info/INSTALLER`.
   ///
-  /// @param context the host or container in which to run uv. It must contain the virtual
-  ///   environment's Python, because uv starts that Python
+  /// @param programRunner runs uv on the host or in a container. The virtual environment's Python
+  ///   must be available there, because uv starts it
   public ChildProcess.ProcessResult install(
-      ProgramRunner context,
+      ProgramRunner programRunner,
       PythonLdLibraryPath libraryPath,
       Path venv,
       Path wheelFolder,
       List<String> wheelNames) {
     Path home = store.createTempFolder("uv");
     List<String> arguments =
-        new ArrayList<>(List.of(context.toGuestPath(binary).toString(), "pip", "install"));
+        new ArrayList<>(List.of(programRunner.toGuestPath(binary).toString(), "pip", "install"));
     String python =
-        context
+        programRunner
             .toGuestPath(venv)
             .resolve(OperatingSystem.current().scriptPath("python"))
             .toString();
     arguments.addAll(List.of("--python", python, "--no-deps", "--no-cache"));
     arguments.addAll(List.of("--no-index", "--offline", "--no-progress", "--color", "never"));
     wheelNames.forEach(
-        name -> arguments.add(context.toGuestPath(wheelFolder).resolve(name).toString()));
+        name -> arguments.add(programRunner.toGuestPath(wheelFolder).resolve(name).toString()));
     ChildProcess process =
         new ChildProcess(
             arguments,
-            libraryPath.addTo(UvEnvironmentVariables.forInstall(context.toGuestPath(home))),
+            libraryPath.addTo(UvEnvironmentVariables.forInstall(programRunner.toGuestPath(home))),
             home,
             "",
             TIMEOUT);
@@ -201,16 +202,16 @@ public record UvRunner(
             Mount.writable(venv),
             Mount.readOnly(wheelFolder));
     try {
-      return run(process, context, mounts);
+      return run(process, programRunner, mounts);
     } finally {
       store.deleteTempFolder(home);
     }
   }
 
   private ChildProcess.ProcessResult run(
-      ChildProcess process, ProgramRunner context, List<Mount> mounts) {
+      ChildProcess process, ProgramRunner programRunner, List<Mount> mounts) {
     try {
-      return context.run(process.withResourceLimits(), mounts);
+      return programRunner.run(process.withResourceLimits(), mounts);
     } catch (IOException e) {
       throw launchError(binary, e);
     } catch (TimeoutException e) {

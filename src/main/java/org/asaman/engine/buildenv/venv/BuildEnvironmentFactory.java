@@ -61,7 +61,8 @@ public final class BuildEnvironmentFactory {
   }
 
   /// Creates a virtual environment with these wheels on disk, ahead of the build that needs it.
-  /// Does nothing if the environment is already cached.
+  /// Does nothing if the environment's file list is already cached, even if its files are not on
+  /// disk.
   public void materializeIfNew(String packageLabel, List<BuildToolWheel> wheels) {
     if (store.findDigest(cacheKey(wheels)).isEmpty()) {
       var _ = materialize(packageLabel, prepare(packageLabel, wheels).environment(), wheels);

@@ -68,8 +68,8 @@ final class BuildToolInstaller {
   /// Returns true if the paths of the files to install conflict. For example, `a` conflicts with
   /// `a/b` and with `A`.
   ///
-  /// asaman leaves such installs to uv. If `a` were a symlink, asaman's own installer could write
-  /// `a/b` through it.
+  /// Only a real installation with uv shows the result of such a conflict. A simulated one could
+  /// also list a file `a/b` below a symlink `a`.
   private static boolean hasPathConflict(List<BuildEnvironment.Entry> entries) {
     Map<String, String> pathsByLowerCase = new HashMap<>();
     Set<String> folders = new HashSet<>();
@@ -87,8 +87,8 @@ final class BuildToolInstaller {
   }
 
   /// Reinstalls the wheels to restore generated files, such as console scripts, that were evicted
-  /// from the cache. Runs both asaman's installer and uv, because either may have generated the
-  /// missing files.
+  /// from the cache. Runs both [WheelInstallSimulator] and uv, because either may have generated
+  /// the missing files.
   void restoreGeneratedFiles(String packageLabel, List<BuildToolWheel> wheels) {
     BuildEnvironment _ =
         new BuildToolInstaller(uv, interpreter).computeEnvironment(packageLabel, wheels);
@@ -177,12 +177,12 @@ final class BuildToolInstaller {
         ZipArchive.open(file, WHEEL_LIMITS).close();
         wheelNames.add(wheel.fileName());
       }
-      ProgramRunner context = interpreter.context();
+      ProgramRunner programRunner = interpreter.programRunner();
       ChildProcess.ProcessResult result =
-          uv.install(context, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
+          uv.install(programRunner, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {
         throw UvError.of(result)
-            .withoutText(context.toGuestPath(wheelFolder.path()) + "/")
+            .withoutText(programRunner.toGuestPath(wheelFolder.path()) + "/")
             .toException(packageLabel);
       }
     }

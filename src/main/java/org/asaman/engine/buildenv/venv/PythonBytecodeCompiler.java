@@ -35,19 +35,19 @@ final class PythonBytecodeCompiler {
   ///
   /// @return false if the Python process failed, in which case output files may be incomplete
   boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {
-    ProgramRunner context = interpreter.context();
+    ProgramRunner programRunner = interpreter.programRunner();
     String batch =
-        context.toGuestPath(folder)
+        programRunner.toGuestPath(folder)
             + "\0"
-            + context.toGuestPath(outputFolder)
+            + programRunner.toGuestPath(outputFolder)
             + "\0"
             + String.join("\0", modules)
             + "\0\0";
-    if (context.isHost()) {
+    if (programRunner.isHost()) {
       return workers.get().run(batch);
     }
     try {
-      return context
+      return programRunner
               .run(
                   compilerProcess(batch),
                   List.of(

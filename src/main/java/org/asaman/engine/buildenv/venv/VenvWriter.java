@@ -104,7 +104,7 @@ final class VenvWriter {
                     "checked tools 1",
                     subset.digest().toString(),
                     interpreter.fingerprint(),
-                    interpreter.context().fingerprint(),
+                    interpreter.programRunner().fingerprint(),
                     String.join("\0", mountPoints)))
             .hash();
     return folders.get(

@@ -34,8 +34,7 @@ public interface BuildActionExecutor {
   /// with a real Unix exit code.
   int TIMED_OUT = 1124;
 
-  /// The exit code that asaman reports if a build step's log or output files are too large. It is
-  /// above 255, so it cannot clash with a Unix exit code.
+  /// The exit code reported when a build step's log or output files are too large.
   int OUTPUT_LIMIT_EXCEEDED = 1125;
 
   /// The exit code that asaman reports when a build is killed for using too much memory or too many

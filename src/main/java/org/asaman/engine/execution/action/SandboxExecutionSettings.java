@@ -9,7 +9,7 @@ import java.util.TreeMap;
 ///
 /// @param overrides the properties that differ from the defaults, by name
 public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
-  /// The properties of a regular build: no network, and a fixed user and host name.
+  /// The settings of a regular build: no network, and a fixed user and host name.
   public static final SandboxExecutionSettings DEFAULT = new SandboxExecutionSettings(new TreeMap<>());
 
   /// The property that allows network access. With it, the same inputs may give different results.
@@ -27,8 +27,8 @@ public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
 
   public static final String PROCESSORS = "processors";
 
-  /// The property that makes `uname` report a fake kernel version. It is used to check that the
-  /// kernel version does not affect the wheel.
+  /// The property that makes `uname` report Linux 2.6, whatever the property's value. It is used to
+  /// check that the kernel version does not affect the wheel.
   public static final String KERNEL = "kernel";
 
   /// The property that makes asaman launch the sandbox with an unusual umask, working directory and

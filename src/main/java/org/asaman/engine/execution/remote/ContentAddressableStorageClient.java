@@ -53,7 +53,6 @@ record ContentAddressableStorageClient(
     return new ByteStreamClient(connection, capabilities, store);
   }
 
-  /// Returns the blobs that the server does not have.
   List<UploadableBlob> findMissing(Collection<UploadableBlob> blobs) throws InterruptedException {
     Set<Reapi.Digest> missingDigests = new HashSet<>();
     for (List<UploadableBlob> batch :

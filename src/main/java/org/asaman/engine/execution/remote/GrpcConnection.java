@@ -63,7 +63,7 @@ final class GrpcConnection implements AutoCloseable {
   private static ManagedChannel openChannel(RemoteConnectionOptions options) {
     try {
       return Grpc.newChannelBuilderForAddress(
-              options.address().host(), options.address().port(), loadCredentials(options))
+              options.url().host(), options.url().port(), loadCredentials(options))
           .maxInboundMessageSize(MAX_MESSAGE_BYTES)
           .disableRetry()
           .build();
@@ -85,7 +85,7 @@ final class GrpcConnection implements AutoCloseable {
 
   private static ChannelCredentials loadCredentials(RemoteConnectionOptions options)
       throws IOException {
-    if (!options.address().tls()) {
+    if (!options.url().tls()) {
       return InsecureChannelCredentials.create();
     }
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
@@ -122,7 +122,7 @@ final class GrpcConnection implements AutoCloseable {
   }
 
   String instance() {
-    return options.address().instance();
+    return options.url().instance();
   }
 
   /// Creates a stub without a deadline.

@@ -99,7 +99,8 @@ public final class RemoteBuildClient implements AutoCloseable {
     return (action, observer) -> probeWorkers(requirements).executor().execute(action, observer);
   }
 
-  /// Returns the versions of the compilers and other system tools on the remote workers.
+  /// Returns the versions of the compilers and other system tools on the remote workers. Returns
+  /// [SystemToolchain#NONE] if builds bring their own root file system.
   public SystemToolchain toolchain(WorkerRequirements requirements) {
     return probeWorkers(requirements).toolchain();
   }

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /// @param clientKey the PEM file with the private key of `clientCertificate`
 /// @param platformProperties key-value pairs that tell the server which kind of worker to use
 public record RemoteConnectionOptions(
-    RemoteServerUrl address,
+    RemoteServerUrl url,
     SortedMap<String, String> headers,
     Optional<Path> caCertificates,
     Optional<Path> clientCertificate,
@@ -21,11 +21,11 @@ public record RemoteConnectionOptions(
 
   public RemoteConnectionOptions withCaCertificates(Optional<Path> newCaCertificates) {
     return new RemoteConnectionOptions(
-        address, headers, newCaCertificates, clientCertificate, clientKey, platformProperties);
+        url, headers, newCaCertificates, clientCertificate, clientKey, platformProperties);
   }
 
   @Override
   public String toString() {
-    return address.toString();
+    return url.toString();
   }
 }

@@ -35,7 +35,7 @@ record RemoteExecutor(
       try {
         observer.onPhase("upload");
         server.uploader.uploadAction(action, actionBlob, rootfsToUpload);
-        RemoteActionExecution operation =
+        RemoteActionExecution execution =
             new RemoteActionExecution(
                 server.connection,
                 actionBlob.digest(),
@@ -43,7 +43,7 @@ record RemoteExecutor(
                 timeout,
                 timeout.multipliedBy(jobs),
                 observer);
-        Optional<Reapi.ExecuteResponse> response = operation.run();
+        Optional<Reapi.ExecuteResponse> response = execution.run();
         if (response.isEmpty()) {
           Digest emptyLog = server.store.put(new byte[0]);
           return new BuildActionResult(

@@ -20,7 +20,6 @@ import org.asaman.formats.digest.Digest;
 /// Extracts one layer of a container image over the lower layers. Regular entries replace existing
 /// files. A whiteout entry, named `.wh.NAME`, deletes the file `NAME`.
 final class ImageLayerExtractor implements ArchiveMemberSink {
-  /// An entry named `.wh.NAME` deletes `NAME` from the lower layers.
   private static final String WHITEOUT_PREFIX = ".wh.";
 
   /// A file with this name in an image layer clears its folder of all content from lower layers.
@@ -29,8 +28,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   private final RootfsDirectory rootfs;
   private final ArchiveExtractor extractor;
 
-  /// The paths written by this image layer, including their parent folders. A whiteout entry
-  /// (`.wh.NAME`) must not delete these paths, because it applies only to earlier layers.
+  /// The paths written by this image layer, including their parent folders. A whiteout entry must
+  /// not delete these paths, because it applies only to lower layers.
   private final Set<String> layerPaths = new HashSet<>();
 
   long bytesWritten;

@@ -25,17 +25,17 @@ record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcfsMountMode 
       SandboxSpec spec,
       Path scratch,
       UnaryOperator<Path> toAccessiblePath) {
-    String uid = "" + spec.properties().uid();
+    String uid = "" + spec.settings().uid();
     List<String> command =
         new ArrayList<>(List.of(executable.toString(), "--die-with-parent", "--new-session"));
     command.addAll(List.of("--unshare-user", "--uid", uid, "--gid", uid));
     command.addAll(List.of("--unshare-pid", "--as-pid-1", "--unshare-ipc", "--unshare-uts"));
     command.add("--unshare-cgroup-try");
-    if (!spec.properties().hasNetwork()) {
+    if (!spec.settings().hasNetwork()) {
       command.add("--unshare-net");
     }
     command.addAll(List.of("--seccomp", "" + SandboxLauncher.SECCOMP_FD));
-    command.addAll(List.of("--hostname", spec.properties().hostName()));
+    command.addAll(List.of("--hostname", spec.settings().hostName()));
     command.addAll(List.of("--clearenv", "--setenv", "PATH", TRUSTED_PATH));
     command.addAll(List.of("--dev", "/dev", "--remount-ro", "/dev"));
     command.addAll(List.of("--perms", "1777", "--size", "" + limits.sharedMemoryBytes()));

@@ -46,8 +46,8 @@ import org.asaman.formats.project.DirectoryLister;
 
 /// A build's working directory on the host, used with Landlock or without a sandbox.
 ///
-/// The directory is private to the user, locked while in use, and deleted on close. After a crash,
-/// a later run deletes it.
+/// The directory is private to the user, locked while in use, and deleted on close. The script
+/// `leftovers.py` deletes the directories of killed runs, and relies on the names used here.
 ///
 /// @param requestedPath a Unix path, such as `/tmp/pip-wheel-build/demo-1.0`
 /// @param folder the actual location. On Windows it is under `%TEMP%`, because anyone can write to
@@ -205,7 +205,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
   /// The command was written for a fixed build path, which may differ from this directory's path.
   /// This method corrects the path in the arguments, the environment and `.cargo/config.toml`.
   SandboxSpec prepareSpec(
-      List<String> arguments, Map<String, String> environment, SandboxExecutionSettings properties)
+      List<String> arguments, Map<String, String> environment, SandboxExecutionSettings settings)
       throws IOException {
     SortedMap<String, String> variables = new TreeMap<>();
     environment.forEach((name, value) -> variables.put(name, rewritePaths(value)));
@@ -233,7 +233,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
         folder.toString(),
         variables,
         arguments.stream().map(this::rewritePaths).toList(),
-        properties);
+        settings);
   }
 
   /// Returns a process builder that runs the command of `spec` without any sandbox.

@@ -16,8 +16,9 @@ import org.asaman.formats.project.DirectoryLister;
 
 /// A Landlock sandbox that gives a `--hermetic` build its own root file system.
 ///
-/// Landlock cannot mount anything. Instead, the build's files are copied or symlinked into one
-/// directory, and the script `emulated_root.py` makes that directory appear as `/`.
+/// Landlock cannot mount anything. Instead, the build's files are copied into one directory, and
+/// the script `emulated_root.py` makes that directory appear as `/`. Only `/usr` is symlinked
+/// rather than copied.
 record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
   private static final String USR_DIRECTORY = "/usr";
 
@@ -71,8 +72,8 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
                   "start_in_root",
                   List.of(spec.workingDirectory()),
                   "user_in_root",
-                  List.of(spec.properties().uid()))),
-          spec.properties(),
+                  List.of(spec.settings().uid()))),
+          spec.settings(),
           scratch);
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "cannot be written", e, "");

@@ -112,9 +112,9 @@ record LandlockSandbox(
     systemMounts.binds().stream()
         .filter(bind -> bind.source().toString().equals(bind.target()))
         .forEach(bind -> readablePaths.add(bind.target()));
-    readablePaths.addAll(spec.properties().hasNetwork() ? NAME_RESOLUTION_FILES : List.of());
+    readablePaths.addAll(spec.settings().hasNetwork() ? NAME_RESOLUTION_FILES : List.of());
     Map<String, String> variables = new TreeMap<>(spec.environment());
-    spec.properties()
+    spec.settings()
         .clock()
         .ifPresent(clock ->
             variables.putAll(
@@ -135,7 +135,7 @@ record LandlockSandbox(
               workingDirectory,
               readablePaths,
               Map.of("passable", traversablePaths)),
-          spec.properties(),
+          spec.settings(),
           scratch);
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "cannot be written", e, "");
@@ -153,10 +153,10 @@ record LandlockSandbox(
       List<String> readablePaths,
       Map<String, List<?>> extraEntries) {}
 
-  List<String> commandLine(SupervisorRequest request, SandboxExecutionSettings properties, Path scratch)
+  List<String> commandLine(SupervisorRequest request, SandboxExecutionSettings settings, Path scratch)
       throws IOException {
     Path requestFile =
-        Files.writeString(scratch.resolve("request"), serializeRequest(request, properties));
+        Files.writeString(scratch.resolve("request"), serializeRequest(request, settings));
     List<String> command = new ArrayList<>(List.of("env"));
     // Python, or a wrapper such as a pyenv shim, may need these variables to start.
     Stream.of("PATH", "HOME", "LD_LIBRARY_PATH")
@@ -172,14 +172,13 @@ record LandlockSandbox(
     return command;
   }
 
-  /// Serializes the settings for the Python script that supervises the build. The format is
-  /// NUL-terminated `key=value` entries, because importing `json` would double the script's startup
-  /// time.
-  private String serializeRequest(SupervisorRequest request, SandboxExecutionSettings properties)
+  /// Serializes the request as NUL-terminated `key=value` entries. JSON is not used, because
+  /// importing `json` would double the Python supervisor's startup time.
+  private String serializeRequest(SupervisorRequest request, SandboxExecutionSettings settings)
       throws IOException {
     List<String> readablePaths = new ArrayList<>(READABLE_PROC_FILES);
     readablePaths.addAll(request.readablePaths());
-    readablePaths.addAll(properties.processors() == 0 ? CPU_INFO_FILES : List.of());
+    readablePaths.addAll(settings.processors() == 0 ? CPU_INFO_FILES : List.of());
     StringBuilder text = new StringBuilder();
     BiConsumer<String, Object> addEntry =
         (key, value) -> {
@@ -195,9 +194,9 @@ record LandlockSandbox(
     request
         .extraEntries()
         .forEach((key, values) -> values.forEach(value -> addEntry.accept(key, value)));
-    addEntry.accept("network", properties.hasNetwork());
-    addEntry.accept("host_name", properties.hostName());
-    addEntry.accept("processors", properties.processors());
+    addEntry.accept("network", settings.hasNetwork());
+    addEntry.accept("host_name", settings.hostName());
+    addEntry.accept("processors", settings.processors());
     addEntry.accept("processes", limits.maxProcesses());
     addEntry.accept("most_bytes", limits.totalFileBytes());
     addEntry.accept("user", SandboxLauncher.canSwitchUser() ? SandboxLauncher.randomUnusedUid() : 0);

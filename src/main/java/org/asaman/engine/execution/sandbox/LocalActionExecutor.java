@@ -29,10 +29,11 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Runs build commands ("actions") on this machine, each in its own sandbox.
+/// Runs build commands ("actions") on this machine. Each gets its own sandbox, unless the user
+/// passes `--sandbox none`.
 ///
-/// Input files are mounted read-only. Output files are stored in the cache. If a command declares
-/// several output directories, only the first is stored.
+/// Input files are mounted read-only, or copied if mounts are unavailable. Output files are stored
+/// in the cache. If a command declares several output directories, only the first is stored.
 ///
 /// Do not call this class from a virtual thread: Linux kills a sandbox when the OS thread that
 /// started it ends.
@@ -113,9 +114,9 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   /// Creates an executor whose builds see a separate root file system instead of the host's.
-  public static LocalActionExecutor create(CacheStore store, RootfsProgramRunner rootfsContext) {
+  public static LocalActionExecutor create(CacheStore store, RootfsProgramRunner rootfsRunner) {
     return new LocalActionExecutor(
-        store, Optional.empty(), Optional.of(rootfsContext.launcher()), SandboxLimits.forHost());
+        store, Optional.empty(), Optional.of(rootfsRunner.launcher()), SandboxLimits.forHost());
   }
 
   /// Returns true if a build can open its own pseudo-terminal.
@@ -294,7 +295,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   private ProcessBuilder sandboxedProcessBuilder(SandboxSpec spec, Path scratch)
       throws IOException {
     List<String> command = launcher.orElseThrow().commandLine(spec, scratch);
-    return spec.properties().overrides().containsKey(SandboxExecutionSettings.CALLER)
+    return spec.settings().overrides().containsKey(SandboxExecutionSettings.CALLER)
         ? unusualProcessBuilder(command)
         : processBuilder(command);
   }
@@ -351,13 +352,13 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   private int awaitExitCode(
-      Process process, SandboxOutputReader outputReader, BuildTimeouts timeout, Observer observer)
+      Process process, SandboxOutputReader outputReader, BuildTimeouts timeouts, Observer observer)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.total().toNanos();
+    long deadline = System.nanoTime() + timeouts.total().toNanos();
     try {
       while (!process.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
         outputReader.progress().ifPresent(observer::onProgress);
-        if (System.nanoTime() > deadline || outputReader.idleTime().compareTo(timeout.idle()) > 0) {
+        if (System.nanoTime() > deadline || outputReader.idleTime().compareTo(timeouts.idle()) > 0) {
           return TIMED_OUT;
         }
         if (outputReader.exceedsLimit()) {

@@ -70,8 +70,8 @@ public record RootfsProgramRunner(
 
   private static final Duration CLOCK_PROBE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Creates a context that runs programs in `rootfs`. If `kind` is `AUTO`, uses the strongest
-  /// sandbox that works on this machine.
+  /// Creates a runner for programs in `rootfs`. If `kind` is `AUTO`, uses the strongest sandbox
+  /// that works on this machine.
   ///
   /// @param displayName names the rootfs in error messages
   public static RootfsProgramRunner create(
@@ -109,8 +109,8 @@ public record RootfsProgramRunner(
     }
   }
 
-  /// Creates a context that runs programs in a root file system made of pinned conda packages
-  /// (`--hermetic`). The sandbox does not have to be bubblewrap.
+  /// Creates a runner for a root file system made of pinned conda packages (`--hermetic`). Unlike
+  /// [#create], this does not require bubblewrap.
   public static RootfsProgramRunner createHermetic(
       CacheStore store, RootfsDirectory rootfs, SandboxKind kind, Map<String, String> environment) {
     requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
@@ -188,7 +188,7 @@ public record RootfsProgramRunner(
   }
 
   private ChildProcess.ProcessResult run(
-      ChildProcess process, List<Mount> sharedPaths, SandboxExecutionSettings properties)
+      ChildProcess process, List<Mount> sharedPaths, SandboxExecutionSettings settings)
       throws IOException, TimeoutException {
     List<Path> writablePaths =
         sharedPaths.stream().filter(Mount::writable).map(Mount::path).toList();
@@ -213,7 +213,7 @@ public record RootfsProgramRunner(
                   writablePaths.isEmpty()
                       ? process.command()
                       : wrapToRunOnCopies(process.command(), writablePaths),
-                  properties)
+                  settings)
               .withSystemBinds(binds);
       ChildProcess sandboxedProcess =
           launcher.createProcess(spec, scratch.path(), process.input(), process.timeout());

@@ -51,9 +51,8 @@ record SandboxLauncher(
   private static final String SHARE_PIPES_SCRIPT =
       "for pipe in /proc/self/fd/[012]; do [ ! -p $pipe ] || chmod a+rw $pipe || :; done\n";
 
-  /// Builds run as an unprivileged user, who cannot enter folders such as `/root`. Files from such
-  /// folders are therefore bind-mounted under `/tmp`, which always exists and is open to every
-  /// user.
+  /// The directory where inputs from private folders such as `/root` are bind-mounted. `/tmp`
+  /// exists on every system, and every user can enter it.
   private static final Path STAGING_DIRECTORY = Path.of("/tmp");
 
   /// Returns true if this process is root and can run builds as other users. Being root is not
@@ -128,7 +127,7 @@ record SandboxLauncher(
         Files.write(folder.resolve("system-calls"), SeccompFilter.compileForSandbox());
     List<String> command = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
     command.addAll(limits.prlimitPrefix());
-    command.addAll(new SandboxSystemInfoFaker(spec.properties()).commandPrefix());
+    command.addAll(new SandboxSystemInfoFaker(spec.settings()).commandPrefix());
     if (!startedAsRoot || !sandbox.hasNamespaces()) {
       List<String> sandboxCommand =
           sandbox.commandLine(mounts, spec, scratch, UnaryOperator.identity());

@@ -16,7 +16,8 @@ import org.asaman.engine.host.process.ProcessHardResourceLimit;
 /// @param fileBytes the maximum size of a single file
 /// @param maxProcesses the maximum number of concurrent processes in one sandbox
 /// @param outputBytes the maximum total size of the output files
-/// @param logBytes the maximum size of the build log
+/// @param logBytes the maximum size of the build log. Some builds print a warning for every source
+///   line
 record SandboxLimits(
     long memoryBytes, long fileBytes, int maxProcesses, long outputBytes, long logBytes) {
   /// Matches a process's resident and swapped memory in `/proc/PID/status`, excluding file-backed
@@ -94,7 +95,7 @@ record SandboxLimits(
           .sum();
     } catch (IOException _) {
       // If `smaps_rollup` is unreadable, fall back to `status`. If that fails too, the process has
-      // exited.
+      // exited or is hidden.
       return fileName.equals("status") ? 0 : readMemoryBytes(procDirectory, "status", RSS_PATTERN);
     }
   }

@@ -144,8 +144,8 @@ record SandboxSelector(
       ChildProcess.ProcessResult result =
           launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
       // This sandbox runs build tools directly from the cache, so the cache must not be mounted
-      // noexec. Skip the check if bubblewrap or unshare just failed. asaman then falls back to
-      // Landlock, which works with a noexec cache.
+      // noexec. Skip the check if bubblewrap or unshare just failed, because the Landlock fallback
+      // may copy the tools out of the cache.
       if (buildDirectory == null
           && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
         NoexecMountCheck.requireExecAllowed(

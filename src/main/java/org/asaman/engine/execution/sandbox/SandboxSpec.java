@@ -22,7 +22,7 @@ record SandboxSpec(
     SortedMap<String, String> environment,
     List<String> arguments,
     String outputDirectory,
-    SandboxExecutionSettings properties) {
+    SandboxExecutionSettings settings) {
 
   /// Mounts the host file or directory `source` read-only at `target` in the sandbox.
   record BindMount(Path source, String target) {}
@@ -32,9 +32,9 @@ record SandboxSpec(
       String workingDirectory,
       SortedMap<String, String> environment,
       List<String> arguments,
-      SandboxExecutionSettings properties) {
+      SandboxExecutionSettings settings) {
     return new SandboxSpec(
-        workingDirectory, List.of(), List.of(), environment, arguments, "", properties);
+        workingDirectory, List.of(), List.of(), environment, arguments, "", settings);
   }
 
   SandboxSpec withSystemBinds(List<BindMount> systemBinds) {
@@ -45,16 +45,18 @@ record SandboxSpec(
         environment,
         arguments,
         outputDirectory,
-        properties);
+        settings);
   }
 
   /// The sandbox directory for inputs that are tar archives. Before the command starts,
   /// `/run/inputs/NAME` is extracted to `NAME` in the working directory.
   static final String ARCHIVE_DIRECTORY = "/run/inputs/";
 
-  /// A shell script that runs the command, and then writes its output directory to stdout as a tar
-  /// archive. The command's log is redirected to stderr. This way the sandbox needs no write access
-  /// to the host.
+  /// A shell script that runs the command and, on success, writes its output directory to stdout as
+  /// a tar archive. The command's log is redirected to stderr. This way the sandbox needs no write
+  /// access to the host.
+  ///
+  /// Without an output directory, the script only runs the command.
   private static final String RUN_SCRIPT =
       """
       output=$1

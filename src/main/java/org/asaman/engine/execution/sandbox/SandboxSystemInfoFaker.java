@@ -13,19 +13,19 @@ import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.FilePermissions;
 
 /// Fakes the user, clock, CPU count and kernel version that a sandboxed build sees.
-record SandboxSystemInfoFaker(SandboxExecutionSettings properties) {
+record SandboxSystemInfoFaker(SandboxExecutionSettings settings) {
   /// The path at which libfaketime is mounted in a sandbox with a fake clock.
   private static final String LIBFAKETIME_PATH = "/run/clock/libfaketimeMT.so.1";
 
   /// Writes fake system files such as `/etc/passwd` into `folder`, and returns their bind mounts.
   ///
-  /// To fake the clock, libfaketime is loaded through `/etc/ld.so.preload`. Unlike `LD_PRELOAD`,
-  /// this leaves the build's environment variables unchanged.
+  /// To fake the clock, libfaketime is loaded through `/etc/ld.so.preload`. This keeps `LD_PRELOAD`
+  /// out of the build's environment.
   List<BindMount> writeSystemFiles(Path folder, Optional<Path> rootfsLibfaketime)
       throws IOException {
     Map<String, String> files = new TreeMap<>();
-    String user = properties.userName();
-    int uid = properties.uid();
+    String user = settings.userName();
+    int uid = settings.uid();
     files.put(
         "/etc/passwd",
         "root:x:0:0:root:/:/bin/false\n%1$s:x:%2$d:%2$d:%1$s:/tmp:/bin/sh\n".formatted(user, uid));
@@ -33,17 +33,17 @@ record SandboxSystemInfoFaker(SandboxExecutionSettings properties) {
     files.put("/etc/hosts", "127.0.0.1 localhost\n");
     files.put("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
     List<BindMount> binds = new ArrayList<>();
-    if (properties.clock().isPresent()) {
+    if (settings.clock().isPresent()) {
       binds.add(
           new BindMount(
               rootfsLibfaketime.or(LibfaketimeLocator::findOnHost).orElseThrow(),
               LIBFAKETIME_PATH));
       files.put("/etc/ld.so.preload", LIBFAKETIME_PATH + "\n");
-      files.put("/etc/faketimerc", properties.clock().get() + "\n");
+      files.put("/etc/faketimerc", settings.clock().get() + "\n");
     }
-    if (properties.processors() > 0) {
+    if (settings.processors() > 0) {
       String onlineCpus =
-          properties.processors() == 1 ? "0\n" : "0-" + (properties.processors() - 1) + "\n";
+          settings.processors() == 1 ? "0\n" : "0-" + (settings.processors() - 1) + "\n";
       files.put("/sys/devices/system/cpu/online", onlineCpus);
     }
     for (var file : files.entrySet()) {
@@ -54,14 +54,14 @@ record SandboxSystemInfoFaker(SandboxExecutionSettings properties) {
     return binds;
   }
 
-  /// Returns the wrapper commands to put before the build command. If requested, `taskset` limits
-  /// the build to one CPU, and `setarch` fakes the kernel version.
+  /// Returns the wrapper commands to put before the sandbox's command line. If requested, `taskset`
+  /// limits the build to one CPU, and `setarch` fakes the kernel version.
   List<String> commandPrefix() {
     List<String> prefix = new ArrayList<>();
-    if (properties.processors() == 1) {
+    if (settings.processors() == 1) {
       prefix.addAll(List.of("taskset", "--cpu-list", firstAllowedCpu()));
     }
-    if (properties.overrides().containsKey(SandboxExecutionSettings.KERNEL)) {
+    if (settings.overrides().containsKey(SandboxExecutionSettings.KERNEL)) {
       prefix.addAll(List.of("setarch", "--uname-2.6"));
     }
     return prefix;

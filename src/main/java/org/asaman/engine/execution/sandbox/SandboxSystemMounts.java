@@ -187,11 +187,11 @@ record SandboxSystemMounts(
   /// @param scratch receives the generated files
   SandboxSystemMounts forSandbox(SandboxSpec spec, Path scratch) throws IOException {
     List<BindMount> sandboxBinds = new ArrayList<>(binds);
-    if (spec.properties().hasNetwork()) {
+    if (spec.settings().hasNetwork()) {
       sandboxBinds.addAll(networkBinds);
     }
     sandboxBinds.addAll(
-        new SandboxSystemInfoFaker(spec.properties()).writeSystemFiles(scratch, libfaketime));
+        new SandboxSystemInfoFaker(spec.settings()).writeSystemFiles(scratch, libfaketime));
     sandboxBinds.addAll(spec.systemBinds());
     return new SandboxSystemMounts(sandboxBinds, List.of(), symlinks, libfaketime);
   }

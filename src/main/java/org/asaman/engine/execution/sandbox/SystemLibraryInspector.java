@@ -24,8 +24,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// Lookups use the system's own tools, such as `dpkg-query`. The tools of a container image are
 /// untrusted, so they run in a sandbox.
 ///
-/// @param context the system to inspect: the host or a separate root file system
-public record SystemLibraryInspector(ProgramRunner context) {
+/// @param programRunner runs programs on the system to inspect: the host or a separate root file
+///   system
+public record SystemLibraryInspector(ProgramRunner programRunner) {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
   private static final long MAX_LIBRARY_BYTES = 512L << 20;
   private static final long MAX_TEXT_BYTES = 1L << 20;
@@ -74,7 +75,7 @@ public record SystemLibraryInspector(ProgramRunner context) {
     String usrMergeAlias =
         path.startsWith("/usr/") ? path.substring("/usr".length()) : "/usr" + path;
     String resolvedPath =
-        "/" + context.toHostPath(Path.of("/")).relativize(resolveSymlinks(toHostPath(path)));
+        "/" + programRunner.toHostPath(Path.of("/")).relativize(resolveSymlinks(toHostPath(path)));
     return Stream.of(path, usrMergeAlias, resolvedPath).distinct();
   }
 
@@ -83,14 +84,14 @@ public record SystemLibraryInspector(ProgramRunner context) {
   }
 
   private Path toHostPath(String path) {
-    return context.toHostPath(Path.of(path));
+    return programRunner.toHostPath(Path.of(path));
   }
 
-  /// Resolves the symlinks in a library's path. Does nothing for builds in a container, whose
-  /// library paths are already resolved.
+  /// Resolves the symlinks in a library's path on the host. For a separate root file system,
+  /// [#toHostPath] has already resolved them.
   private Path resolveSymlinks(Path file) {
     // toRealPath fails for a missing file, so keep the original path in that case.
-    return context.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;
+    return programRunner.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;
   }
 
   private Optional<SystemPackage> findCondaOwner(String path) {
@@ -182,7 +183,7 @@ public record SystemLibraryInspector(ProgramRunner context) {
         Map.of("PATH", "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL", "C.UTF-8");
     try {
       ChildProcess.ProcessResult result =
-          context.run(
+          programRunner.run(
               new ChildProcess(List.of(command), environment, Path.of("/"), "", QUERY_TIMEOUT),
               List.of());
       return result.exitCode() == 0 ? Optional.of(result.stdout()) : Optional.empty();

@@ -89,9 +89,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               PACKAGE_LIST_COMMANDS.stream())
           .toList();
 
-  /// The toolchain's fingerprint has lines such as `cc: VERSION`, labeled with the program that
-  /// printed them. This map gives more meaningful labels to the commands that run `getconf` and
-  /// `sh`.
+  /// Labels for the fingerprint lines that `getconf` and `sh` print. By default, a line is labeled
+  /// with its program's name, as in `cc: VERSION`.
   private static final Map<List<String>, String> FINGERPRINT_LABELS =
       Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 

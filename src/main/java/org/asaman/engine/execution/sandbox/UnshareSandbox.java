@@ -49,7 +49,7 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
       UnaryOperator<Path> toAccessiblePath) {
     List<String> command = new ArrayList<>(List.of("unshare", "--user", "--map-root-user"));
     command.addAll(List.of("--mount", "--pid", "--ipc", "--uts", "--cgroup"));
-    if (!spec.properties().hasNetwork()) {
+    if (!spec.settings().hasNetwork()) {
       command.add("--net");
     }
     command.addAll(List.of("--fork", "--kill-child=KILL", "--", "sh", "-c"));
@@ -66,7 +66,7 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
             .formatted(
                 quote(scratch.toString()),
                 quote(spec.workingDirectory()),
-                quote(spec.properties().hostName()))
+                quote(spec.settings().hostName()))
         + "set -eu\nexec %d<&-\n".formatted(SandboxLauncher.SECCOMP_FD)
         + (trustsSystem ? "" : outerRootScript(toAccessiblePath))
         + createRootScript()
@@ -108,7 +108,7 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
   }
 
   private List<String> chrootCommand(SandboxSpec spec) {
-    String uid = "" + spec.properties().uid();
+    String uid = "" + spec.settings().uid();
     List<String> command =
         new ArrayList<>(List.of("setsid", "--wait", "setpriv", "--no-new-privs", "--"));
     command.addAll(List.of("unshare", "--user", "--map-user=" + uid, "--map-group=" + uid));

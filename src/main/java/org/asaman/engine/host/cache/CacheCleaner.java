@@ -90,7 +90,7 @@ public final class CacheCleaner {
   /// A file or folder that is evicted as a unit.
   private record CacheEntry(Path path, long bytes, Instant lastUsed) {}
 
-  /// Returns the size of each top-level folder of the cache, by folder name.
+  /// Returns the size of each top-level cache folder except `tmp` and `uv`, by folder name.
   public Map<String, Size> sizesBySection() throws IOException {
     Map<String, Size> sizes = new LinkedHashMap<>();
     for (String section : ENTRY_DEPTH_BY_SECTION.keySet()) {
@@ -242,8 +242,8 @@ public final class CacheCleaner {
     }
   }
 
-  /// Deletes every blob whose hash does not match its file name. Also deletes all extracted folders
-  /// that are not in use, because they have no hash to check. Later runs recreate what they need.
+  /// Deletes every blob whose hash does not match its file name. Extracted folders cannot be
+  /// checked that way, so all that are not in use are deleted. Later runs recreate what they need.
   public RepairResult repair() throws IOException {
     int corruptFiles = 0;
     for (CacheEntry entry : listEntries("cas")) {

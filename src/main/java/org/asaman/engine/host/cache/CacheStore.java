@@ -232,8 +232,8 @@ public final class CacheStore implements AutoCloseable {
   /// Hard-links a read-only file to `target`. Copies it instead if `target` needs different
   /// permissions or if linking fails.
   public static void linkOrCopy(Path source, Path target, boolean executable) throws IOException {
-    UnixFileStat status = UnixFileStat.of(source);
-    if (status.hasStandardMode() && status.isExecutable() == executable) {
+    UnixFileStat stat = UnixFileStat.of(source);
+    if (stat.hasStandardMode() && stat.isExecutable() == executable) {
       try {
         Files.createLink(target, source);
         return;

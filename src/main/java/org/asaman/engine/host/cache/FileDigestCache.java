@@ -42,34 +42,34 @@ public final class FileDigestCache {
 
   /// Returns the digest of a file. Uses the cached digest if the file's size and timestamps are
   /// unchanged, and hashes the file otherwise.
-  public Digest digest(Path file, UnixFileStat status) throws IOException {
-    Optional<Digest> cachedDigest = find(status);
+  public Digest digest(Path file, UnixFileStat stat) throws IOException {
+    Optional<Digest> cachedDigest = find(stat);
     if (cachedDigest.isPresent()) {
       return cachedDigest.get();
     }
     Digest digest = Digest.ofFile(file);
-    put(status, digest);
+    put(stat, digest);
     return digest;
   }
 
-  private synchronized Optional<Digest> find(UnixFileStat status) {
+  private synchronized Optional<Digest> find(UnixFileStat stat) {
     load();
-    usedInodes.add(status.inode());
-    Entry entry = entries.get(status.inode());
+    usedInodes.add(stat.inode());
+    Entry entry = entries.get(stat.inode());
     return entry != null
-            && entry.ctime() == status.ctime()
-            && entry.mtime() == status.mtime()
-            && entry.digest().size() == status.size()
+            && entry.ctime() == stat.ctime()
+            && entry.mtime() == stat.mtime()
+            && entry.digest().size() == stat.size()
         ? Optional.of(entry.digest())
         : Optional.empty();
   }
 
   /// Records the digest of a file that the caller has just written or linked.
-  public synchronized void put(UnixFileStat status, Digest digest) {
-    if (status.hasReliableCtime()) {
+  public synchronized void put(UnixFileStat stat, Digest digest) {
+    if (stat.hasReliableCtime()) {
       load();
-      usedInodes.add(status.inode());
-      entries.put(status.inode(), new Entry(status.mtime(), status.ctime(), digest));
+      usedInodes.add(stat.inode());
+      entries.put(stat.inode(), new Entry(stat.mtime(), stat.ctime(), digest));
       modified = true;
     }
   }

@@ -110,10 +110,11 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
     }
   }
 
-  /// Returns true if an old version of asaman used this folder as its cache. There are two signs of
-  /// that:
+  /// Returns true if an old version of asaman used this folder as its cache. That version created
+  /// its subfolders on demand, so any of these signs is enough:
   ///
-  /// - The folder has some of the old subfolders `ac`, `cas` and `tmp`.
+  /// - The folder has at least two of the subfolders `ac`, `cas` and `tmp`.
+  /// - The folder has only an empty `tmp`, and possibly `v2`.
   /// - The folder has a cache in `v2`. asaman creates `v2` only when it finds an old cache.
   private static boolean isLegacyCache(Path root) throws IOException {
     Path tmp = root.resolve("tmp");

@@ -15,7 +15,8 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
   }
 
   /// Runs `step`, and returns either its value or its error. Only [AsamanException] and
-  /// [OutOfMemoryError] are caught.
+  /// [OutOfMemoryError] are caught, because a bug or an interrupt must stop more than this one
+  /// step.
   ///
   /// @param subject the name under which a failure is reported to the listener, such as `numpy 2.0`
   public static <T> ValueOrProblem<T> capture(

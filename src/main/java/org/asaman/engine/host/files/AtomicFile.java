@@ -22,11 +22,12 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Writes files atomically, by writing a temporary file and renaming it to the target.
+/// Writes files atomically, by writing a temporary file and renaming it to the target. An existing
+/// file or symlink at the target is never opened.
 ///
-/// This is safe even if other users can write to the target's folder. An existing file or symlink
-/// at the target is never opened. The temporary file is kept in a private subfolder. Folders are
-/// accessed through open handles, so replacing one with a symlink cannot redirect the write.
+/// On file systems with [SecureDirectoryStream], this is safe even if other users can write to the
+/// target's folder. The temporary file is kept in a private subfolder. Folders are accessed through
+/// open handles, so replacing one with a symlink cannot redirect the write.
 public final class AtomicFile {
   public static final String TEMP_PREFIX = ".asaman-";
 

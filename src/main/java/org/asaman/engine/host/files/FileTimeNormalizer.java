@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /// Python module gets the mtime recorded in its `.pyc` file. Python would otherwise ignore the
 /// bytecode as stale.
 public final class FileTimeNormalizer {
-  /// The mtime given to all files. The value is asaman's default `SOURCE_DATE_EPOCH`, because files
-  /// in a wheel should not be newer than `SOURCE_DATE_EPOCH`.
+  /// asaman's default `SOURCE_DATE_EPOCH`. With this mtime, files that a build backend copies from
+  /// its environment are not newer than `SOURCE_DATE_EPOCH`.
   private static final FileTime FIXED_MTIME = FileTime.from(Instant.ofEpochSecond(1_309_379_017));
 
   /// Matches a name such as `module.cpython-311.pyc`, and captures the module name.

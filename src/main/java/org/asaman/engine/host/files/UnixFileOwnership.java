@@ -52,8 +52,8 @@ public final class UnixFileOwnership {
   /// Throws if another user may have planted `file`. The trusted owners are the current user, root
   /// and the owner of `userPath`.
   ///
-  /// Only shared folders with the sticky bit, such as `/tmp`, are checked. Without that bit, an
-  /// attacker with write access could replace the user's own files anyway.
+  /// Only shared folders with the sticky bit, such as `/tmp`, are checked. Teams use shared folders
+  /// without that bit to work together, and an attacker there could replace `userPath` anyway.
   ///
   /// @param file a file that asaman found by itself, such as `/tmp/asaman.toml`
   /// @param userPath the path that the user passed, such as `/tmp/requirements.txt`
@@ -119,11 +119,11 @@ public final class UnixFileOwnership {
 
   /// Returns true if users other than the owner have write permission. Group permission does not
   /// count for the owner's personal group, as in `alice:alice`.
-  public static boolean isWritableByOthers(Path folder) throws IOException {
-    if (!supportsOwners(folder)) {
+  public static boolean isWritableByOthers(Path path) throws IOException {
+    if (!supportsOwners(path)) {
       return false;
     }
-    PosixFileAttributes attributes = Files.readAttributes(folder, PosixFileAttributes.class);
+    PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
     return attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)
         || (attributes.permissions().contains(PosixFilePermission.GROUP_WRITE)
             && !attributes.group().getName().equals(attributes.owner().getName()));

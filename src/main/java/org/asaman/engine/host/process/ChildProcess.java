@@ -24,7 +24,8 @@ import java.util.function.Predicate;
 /// A sandboxed process dies when the OS thread that started it exits. Each process therefore gets
 /// its own platform thread, which waits for it.
 ///
-/// @param environment all variables of the process; none are inherited
+/// @param environment the variables of the process. None are inherited, except those that every
+///   Windows program needs
 /// @param input the text to write to stdin
 public record ChildProcess(
     List<String> command,

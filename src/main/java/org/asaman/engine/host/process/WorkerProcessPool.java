@@ -44,7 +44,8 @@ public final class WorkerProcessPool {
     }
   }
 
-  /// @param program the worker process to start; its timeout applies to each task
+  /// Creates a pool that starts `program` whenever it needs a worker. The program's timeout applies
+  /// to each task.
   public WorkerProcessPool(ChildProcess program) {
     this.program = program;
   }

@@ -21,30 +21,33 @@ import org.asaman.formats.problem.MachineSetupException;
 /// The credentials for a configured index or `--find-links` page come from its URL, netrc, keyring
 /// or `uv auth login`. They are sent only to that URL's scheme, host and port.
 ///
-/// An index page may link to another host. That host gets credentials only if netrc lists it by
-/// name, and only over HTTPS on port 443.
+/// An index page may link to another host. That host gets netrc credentials only if netrc lists it
+/// by name, and only over HTTPS on port 443. It can also get credentials that are in the link
+/// itself, or that `uv auth login` saved for it.
 public final class CredentialProvider {
   private static final int HTTPS_PORT = 443;
 
   private final List<URI> configuredUrls;
   private final Netrc netrc;
   private final Keyring keyring;
-  private final PackageIndexSelector indexRouter;
+  private final PackageIndexSelector indexSelector;
   private final Lazy<UvCredentialStore> uvCredentials;
 
   /// The servers (`scheme://host:port`) that have asked for authentication. Like uv, asaman sends
   /// credentials from `uv auth login` only after a server has asked.
   private final Set<String> originsRequiringAuth = ConcurrentHashMap.newKeySet();
 
+  /// Creates a provider, and reads the user's netrc file.
+  ///
   /// @param configuredUrls the indexes and find-links pages that the user configured
   public CredentialProvider(
       List<URI> configuredUrls,
-      PackageIndexSelector indexRouter,
+      PackageIndexSelector indexSelector,
       Keyring keyring,
       Map<String, String> environment) {
     this.netrc = Netrc.load(environment);
     this.keyring = keyring;
-    this.indexRouter = indexRouter;
+    this.indexSelector = indexSelector;
     this.uvCredentials = new Lazy<>(() -> new UvCredentialStore(environment));
     this.configuredUrls =
         configuredUrls.stream().filter(Urls::isValidHttpUrl).map(netrc::addCredentials).toList();
@@ -53,11 +56,11 @@ public final class CredentialProvider {
   /// Returns the `Authorization` header for a request, if any.
   ///
   /// After a redirect to another server, credentials are sent only if the user configured that
-  /// server. A `user:password@` in such a redirect URL is ignored.
+  /// server or ran `uv auth login` for it. A `user:password@` in such a redirect URL is ignored.
   ///
   /// @param originalUrl the URL that was requested before any redirects
   public Optional<String> authorization(URI url, URI originalUrl) {
-    return switch (indexRouter.authPolicyFor(url).authenticate()) {
+    return switch (indexSelector.authPolicyFor(url).authenticate()) {
       case NEVER ->
           Urls.credentials(originalUrl)
               .filter(_ -> Urls.origin(url).equals(Urls.origin(originalUrl)))
@@ -124,7 +127,7 @@ public final class CredentialProvider {
   /// The keyring is queried only if `authRequired` is true, or if the index URL has a user name but
   /// no password.
   public void loadStoredCredentials(URI url, boolean authRequired) {
-    if (indexRouter.authPolicyFor(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
+    if (indexSelector.authPolicyFor(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
       originsRequiringAuth.add(Urls.origin(url));
       if (findUvAuthorization(url).isEmpty()
           && (authRequired || (lacksPassword(url) && !configuredUser(url).isEmpty()))) {

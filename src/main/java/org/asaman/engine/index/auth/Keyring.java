@@ -28,12 +28,12 @@ public final class Keyring {
   public static final Keyring NONE = new Keyring(Map.of(), PackageIndexSelector.NONE);
 
   private final Map<String, String> environment;
-  private final PackageIndexSelector indexRouter;
+  private final PackageIndexSelector indexSelector;
   private final Map<URI, Optional<String>> credentialsByIndex = new ConcurrentHashMap<>();
 
-  public Keyring(Map<String, String> environment, PackageIndexSelector indexRouter) {
+  public Keyring(Map<String, String> environment, PackageIndexSelector indexSelector) {
     this.environment = environment;
-    this.indexRouter = indexRouter;
+    this.indexSelector = indexSelector;
   }
 
   /// Returns the `user:password` that an earlier lookup found, without running `keyring`.
@@ -70,11 +70,11 @@ public final class Keyring {
                 redactedUrl,
                 Urls.withoutUserInfo(indexUrl).getRawAuthority(),
                 redactedUrl.replaceFirst("/$", "")));
-    for (ConfiguredPackageIndex source : indexRouter.configuredIndexes()) {
-      if (!source.name().isEmpty()
-          && source.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
+    for (ConfiguredPackageIndex configuredIndex : indexSelector.configuredIndexes()) {
+      if (!configuredIndex.name().isEmpty()
+          && configuredIndex.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
         PackageManager.lockAdapters()
-            .forEach(format -> format.keyringService(source.name()).ifPresent(services::add));
+            .forEach(adapter -> adapter.keyringService(configuredIndex.name()).ifPresent(services::add));
       }
     }
     return findExecutable()

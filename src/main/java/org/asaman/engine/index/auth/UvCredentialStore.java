@@ -23,16 +23,16 @@ public final class UvCredentialStore {
   private final List<Credential> credentials;
 
   public UvCredentialStore(Map<String, String> environment) {
-    PackageManagerConfigReader settings =
+    PackageManagerConfigReader configReader =
         new PackageManagerConfigReader(Path.of(""), environment, Map.of());
     Optional<Path> dataHome =
-        settings
+        configReader
             .environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
             .map(Path::of)
             .or(() ->
-                settings.environmentVariable("HOME").map(home -> Path.of(home, ".local/share")));
+                configReader.environmentVariable("HOME").map(home -> Path.of(home, ".local/share")));
     credentials =
-        settings
+        configReader
             .environmentVariable("UV_CREDENTIALS_DIR")
             .map(folder -> Stream.of(Path.of(folder)))
             .orElseGet(() ->

@@ -45,11 +45,11 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         .or(() -> findDefaultBundle(FileSystems.getDefault()));
   }
 
-  /// Returns a PEM file with the trusted CA certificates, to pass to other programs. Prefers the
-  /// file that the user has configured.
+  /// Returns a PEM file or folder with the trusted CA certificates, to pass to other programs.
+  /// Prefers the one that the user has configured.
   ///
-  /// Windows and macOS have no default PEM file. On those systems, the fallback is to export the
-  /// system's certificates to a file in `tempFolder`.
+  /// Windows and macOS keep certificates in a system store. There, the fallback is to export all
+  /// trusted certificates to a file in `tempFolder`.
   public Optional<Path> findOrExportBundle(Map<String, String> environment, Path tempFolder) {
     if (OperatingSystem.current() == OperatingSystem.LINUX
         || findExplicitBundle(environment, FileSystems.getDefault()).isPresent()) {

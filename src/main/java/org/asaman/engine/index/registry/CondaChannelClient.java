@@ -227,9 +227,9 @@ public final class CondaChannelClient {
     };
   }
 
-  /// Rewrites a conda channel's index so that its shard URLs point to asaman's local proxy. A shard
-  /// is the metadata file of one package. The proxy is needed because it adds the user's
-  /// credentials to each request.
+  /// Rewrites a conda channel's index so that its per-package metadata files (shards) are fetched
+  /// through asaman's local proxy. Given an absolute shard URL, the conda solver would bypass the
+  /// proxy and send no credentials.
   ///
   /// @return the digest of the resulting index
   private Digest routeShardsThroughProxy(String path, Digest digest) {

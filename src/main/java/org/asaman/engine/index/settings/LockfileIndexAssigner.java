@@ -25,8 +25,8 @@ public final class LockfileIndexAssigner {
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
           && configuredIndexes.stream()
-              .noneMatch(source ->
-                  source.pins(requirement.name()) || source.excludes(requirement.name()))) {
+              .noneMatch(configuredIndex ->
+                  configuredIndex.pins(requirement.name()) || configuredIndex.excludes(requirement.name()))) {
         line.index()
             .ifPresent(index ->
                 indexesByPackage
@@ -35,10 +35,10 @@ public final class LockfileIndexAssigner {
       }
     }
     return configuredIndexes.stream()
-        .map(source ->
-            source.withPinnedPackages(
+        .map(configuredIndex ->
+            configuredIndex.withPinnedPackages(
                 indexesByPackage.entrySet().stream()
-                    .filter(entry -> shouldPin(entry.getValue(), source, configuredIndexes))
+                    .filter(entry -> shouldPin(entry.getValue(), configuredIndex, configuredIndexes))
                     .map(Map.Entry::getKey)
                     .toList()))
         .toList();
@@ -74,11 +74,11 @@ public final class LockfileIndexAssigner {
             > 1;
   }
 
-  private static boolean refersTo(LockedPackageIndex lockedIndex, ConfiguredPackageIndex source) {
-    return source
+  private static boolean refersTo(LockedPackageIndex lockedIndex, ConfiguredPackageIndex configuredIndex) {
+    return configuredIndex
         .index()
         .filter(index ->
-            lockedIndex.name().equals(Optional.of(source.name()))
+            lockedIndex.name().equals(Optional.of(configuredIndex.name()))
                 || index.toString().equals(lockedIndex.toString())
                 || index.toString().equals(lockedIndex + "/"))
         .isPresent();

@@ -21,12 +21,12 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
   /// Returns the indexes that the settings explicitly assign a package to, as in
   /// `[tool.uv.sources]`.
   public List<IndexUrl> pinnedIndexes(ProjectName name) {
-    return indexesMatching(source -> source.pins(name));
+    return indexesMatching(configuredIndex -> configuredIndex.pins(name));
   }
 
   public List<IndexUrl> selectIndexes(ProjectName name, List<IndexUrl> generalIndexes) {
     List<IndexUrl> pinnedIndexes = pinnedIndexes(name);
-    List<IndexUrl> excludedIndexes = indexesMatching(source -> source.excludes(name));
+    List<IndexUrl> excludedIndexes = indexesMatching(configuredIndex -> configuredIndex.excludes(name));
     return pinnedIndexes.isEmpty()
         ? generalIndexes.stream().filter(index -> !excludedIndexes.contains(index)).toList()
         : pinnedIndexes;
@@ -35,7 +35,7 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
   public List<IndexUrl> indexesMatching(Predicate<ConfiguredPackageIndex> filter) {
     return configuredIndexes.stream()
         .filter(filter)
-        .flatMap(source -> source.index().stream())
+        .flatMap(configuredIndex -> configuredIndex.index().stream())
         .distinct()
         .toList();
   }
@@ -47,14 +47,14 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
   /// folder such as `/repo/files/`.
   public IndexAuthPolicy authPolicyFor(URI url) {
     return configuredIndexes.stream()
-        .filter(source -> Urls.isBelow(url, rootUrl(source)))
-        .max(Comparator.comparingInt(source -> rootUrl(source).getRawPath().length()))
+        .filter(configuredIndex -> Urls.isBelow(url, rootUrl(configuredIndex)))
+        .max(Comparator.comparingInt(configuredIndex -> rootUrl(configuredIndex).getRawPath().length()))
         .map(ConfiguredPackageIndex::authPolicy)
         .orElse(IndexAuthPolicy.DEFAULT);
   }
 
-  private static URI rootUrl(ConfiguredPackageIndex source) {
-    URI index = source.index().orElseThrow().url();
+  private static URI rootUrl(ConfiguredPackageIndex configuredIndex) {
+    URI index = configuredIndex.index().orElseThrow().url();
     return index.getRawPath().matches(".*/\\+?simple/") ? index.resolve("..") : index;
   }
 
@@ -73,16 +73,16 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
   /// from that index. The lines appear in messages and cache keys, so they contain no credentials.
   public List<String> describeRules() {
     List<String> rules = new ArrayList<>();
-    for (ConfiguredPackageIndex source : configuredIndexes) {
-      if (!source.pinnedPackages().isEmpty()) {
+    for (ConfiguredPackageIndex configuredIndex : configuredIndexes) {
+      if (!configuredIndex.pinnedPackages().isEmpty()) {
         rules.add(
-            source.index().orElseThrow() + " for " + describePackages(source.pinnedPackages()));
+            configuredIndex.index().orElseThrow() + " for " + describePackages(configuredIndex.pinnedPackages()));
       }
-      if (!source.excludedPackages().isEmpty()) {
+      if (!configuredIndex.excludedPackages().isEmpty()) {
         rules.add(
-            source.index().orElseThrow()
+            configuredIndex.index().orElseThrow()
                 + " not for "
-                + describePackages(source.excludedPackages()));
+                + describePackages(configuredIndex.excludedPackages()));
       }
     }
     return rules;

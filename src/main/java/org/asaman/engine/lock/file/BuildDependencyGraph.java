@@ -20,8 +20,8 @@ import org.asaman.formats.requirements.Release;
 /// first. A tool that is downloaded as a wheel (`--allow-binary`) needs no build tools itself.
 ///
 /// Two tools A and B may need each other. The user can break that cycle with the option `--seed A`.
-/// asaman then downloads a prebuilt A, and uses it to build A and B from source. All other packages
-/// use the A that was built from source.
+/// asaman then builds B with a prebuilt A, and builds A from source with that B. Packages outside
+/// the cycle use the A that was built from source.
 public final class BuildDependencyGraph {
   private final BuildLock lock;
   private final Map<Release, Set<Release>> transitiveCache = new ConcurrentHashMap<>();

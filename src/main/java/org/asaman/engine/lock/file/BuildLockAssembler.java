@@ -39,7 +39,7 @@ public final class BuildLockAssembler {
     SortedMap<Release, LockedBuildRequirement> usedRequirements = new TreeMap<>(requirements);
     usedRequirements.keySet().retainAll(requiredReleases);
     usedRequirements.replaceAll((release, requirement) ->
-        requirement.withBinaryOrigin(
+        requirement.withPrebuiltWheelReason(
             fromSource && allowedBinaries.contains(release.name())
                 ? Optional.of(BuildToolWheel.Origin.ALLOWED)
                 : Optional.empty()));
@@ -79,7 +79,7 @@ public final class BuildLockAssembler {
               && seeds.contains(release.name())
               && graph.isInCycle(release);
       return isSeed
-          ? requirement.withBinaryOrigin(Optional.of(BuildToolWheel.Origin.SEED))
+          ? requirement.withPrebuiltWheelReason(Optional.of(BuildToolWheel.Origin.SEED))
           : requirement;
     });
     return new BuildLock(lock.interpreter(), lock.fromSource(), lock.packages(), requirements);
@@ -98,6 +98,8 @@ public final class BuildLockAssembler {
       if (cycle.isEmpty()) {
         return problems;
       }
+      // Prefer a tool that needs itself, because no other seed can help that tool. Otherwise
+      // suggest the tool with the fewest build requirements.
       ProjectName seed =
           Collections.min(
                   cycle,

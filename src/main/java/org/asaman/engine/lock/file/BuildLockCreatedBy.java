@@ -2,14 +2,16 @@ package org.asaman.engine.lock.file;
 
 import java.util.stream.Stream;
 
-/// The values of a build lock's `created-by` key, which names the command that wrote the lock.
+/// The values of a build lock's `created-by` key. The key tells which command wrote the lock, and
+/// where the project stores options such as `--extra`.
 
 public enum BuildLockCreatedBy {
   LOCK("asaman"),
-  /// The build lock was written by an old version of `asaman sync`, and contains options such as
-  /// `--extra`. Newer versions save those options in the project's settings.
+  /// `asaman sync` wrote the build lock, and options such as `--extra` are stored only in the lock.
+  /// Older asaman versions set up projects this way.
   EARLIER_SYNC("asaman sync"),
-  /// The build lock was written by the current version of `asaman sync`.
+  /// `asaman sync` wrote the build lock, and reads options such as `--extra` from the project's
+  /// settings.
   SYNC("asaman sync, from the settings");
 
   private final String text;
@@ -19,7 +21,7 @@ public enum BuildLockCreatedBy {
   }
 
   static BuildLockCreatedBy parse(String text) {
-    return Stream.of(values()).filter(author -> author.text.equals(text)).findFirst().orElse(LOCK);
+    return Stream.of(values()).filter(createdBy -> createdBy.text.equals(text)).findFirst().orElse(LOCK);
   }
 
   @Override

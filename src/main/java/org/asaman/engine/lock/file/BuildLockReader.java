@@ -214,15 +214,15 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   /// Checks that the locked build tools can be built from source, as `--build-deps=source`
   /// requires. Throws if a tool's `[[packages]]` entry is missing, or if the tools have a
   /// dependency cycle.
-  private static void requireBuildableFromSource(TomlTableReader root, BuildLock lock) {
+  private static void requireBuildableFromSource(TomlTableReader targetTable, BuildLock lock) {
     for (Release release : lock.requirements().keySet()) {
       if (!lock.requirement(release).isBinaryAllowed() && !lock.packages().containsKey(release)) {
-        throw root.error("packages", release + " has no package to be built from", RECREATE_HINT);
+        throw targetTable.error("packages", release + " has no package to be built from", RECREATE_HINT);
       }
     }
     List<Release> cycle = new BuildDependencyGraph(lock).findCycle();
     if (!cycle.isEmpty()) {
-      throw root.error(
+      throw targetTable.error(
           "packages",
           cycle.stream().map(Release::displayName).collect(Collectors.joining(" and "))
               + (cycle.size() == 1 ? " needs itself" : " need each other")
@@ -362,10 +362,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return new LockedBuildRequirement(
         readRelease(table),
         files,
-        table.parseOptional("binary", BuildLockReader::parseBinaryOrigin));
+        table.parseOptional("binary", BuildLockReader::parsePrebuiltWheelReason));
   }
 
-  private static BuildToolWheel.Origin parseBinaryOrigin(String text) {
+  private static BuildToolWheel.Origin parsePrebuiltWheelReason(String text) {
     return switch (text) {
       case "seed" -> BuildToolWheel.Origin.SEED;
       case "allowed" -> BuildToolWheel.Origin.ALLOWED;

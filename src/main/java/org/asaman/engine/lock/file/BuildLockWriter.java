@@ -22,8 +22,9 @@ import org.asaman.formats.wheel.WheelName;
 public final class BuildLockWriter {
   static final String SINGLE_TARGET_FORMAT = "1.0";
 
-  /// The file format version for build locks created with `--hermetic`. This format has one
-  /// `[[targets]]` table per Python version and platform.
+  /// The file format version for new build locks created with `--hermetic`. This format has one
+  /// `[[targets]]` table per Python version and platform. Older hermetic locks may still use format
+  /// 1.0.
   ///
   /// A build tool that several packages use is repeated under each package. This avoids git
   /// conflicts when two branches change different packages.
@@ -197,7 +198,8 @@ public final class BuildLockWriter {
   }
 
   /// Returns true if a build tool's wheel belongs in the build lock. Lock format 1.0 lists all
-  /// wheels. Format 2.0 lists only those that match the build's Python version and platform.
+  /// wheels. Format 2.0 lists only those for the locked Python version and the build machine's
+  /// platform, even when cross-compiling.
   private boolean shouldList(DistributionFile wheel) {
     return !hasTargets
         || WheelName.tryParse(wheel.filename()).stream()

@@ -39,8 +39,8 @@ public final class BundledLibraryFinder {
               .filter(component -> component.hasPurlType("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
-      // Skip a wheel that bundles libraries without naming them in its SBOM. An empty set would
-      // wrongly say that the wheel bundles nothing.
+      // Skip a wheel that is damaged, or that bundles libraries without naming them in its SBOM. An
+      // empty set would wrongly say that the wheel bundles nothing.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
               .filter(

@@ -15,23 +15,22 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// Detects tampering with the uv and pip settings that are saved in asaman's lock file. For
 /// example, an attacker could add a build tool or an environment variable there.
 ///
-/// A saved setting is trusted if it also appears in the user's own configuration. asaman caches
-/// that result, so the setting stays trusted after the user's configuration changes.
+/// A saved setting is trusted if it also appears in the user's own configuration. If the user later
+/// removes the setting, it looks like one that an attacker added. asaman therefore records trusted
+/// settings in its cache.
 public record InstallerSettingsTamperCheck(CacheStore store, PinnedBuildInputsFile file) {
-  /// Marks the uv or pip settings in a build lock as trusted. Call this only if the lock was just
-  /// created from the user's own configuration.
-  ///
-  /// Each entry's settings are passed to [#requireTrusted] as the user's current settings, which
-  /// that method saves in the cache as trusted.
+  /// Records in the cache that a build lock's uv or pip settings are trusted. Call this only if the
+  /// lock was just created from the user's own configuration.
   public void markTrusted(BuildLock lock) {
     lock.packages().values().forEach(entry -> requireTrusted(entry, entry.installer()));
   }
 
-  /// Throws if an entry of the build lock has uv or pip settings that the user never configured.
+  /// Throws if a lock entry adds a build tool, environment variable or config setting whose name
+  /// the user never configured. A different value for a configured name is rejected only if
+  /// `file.strict()` is true.
   ///
-  /// The check is skipped for a build lock inside an `asaman bundle` archive. Such an archive is
-  /// built offline, without the user's configuration. `asaman bundle` ran this check when it
-  /// created the archive.
+  /// Unknown names are accepted in the lock of an offline bundle, which is used without the user's
+  /// configuration. `asaman bundle` ran this check when it created the bundle.
   public void requireTrusted(LockedPackage entry, InstallerBuildSettings currentSettings) {
     AsamanException.throwIfAny(
         findMismatch(file, entry, currentSettings).filter(_ -> file.strict()).stream().toList());

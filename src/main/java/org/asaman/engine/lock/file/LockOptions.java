@@ -21,8 +21,8 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 /// The options that apply to a whole build lock.
 ///
 /// @param pythons the Python versions in build order; empty if none is chosen yet
-/// @param platforms the target platforms in build order. Pure Python wheels are built only on the
-///   first one, so the build machine's platform is sorted first
+/// @param platforms the target platforms in build order. The build machine's platform comes first
+///   and builds the pure Python wheels, so adding another platform does not change them
 /// @param hermetic true to also pin Python, compilers and system libraries
 /// @param fromSource true to build the build tools from source
 public record LockOptions(
@@ -164,8 +164,9 @@ public record LockOptions(
 
   /// Returns a copy that builds for the given Python versions, such as `3.12`.
   ///
-  /// Newly added versions go last. The first Python builds the `abi3` wheels for all versions, so
-  /// putting a new version first would change those wheels.
+  /// Newly added versions go last, so that existing wheels are still built by the same Python and
+  /// do not change. The new versions are sorted oldest first, because an older Python's `abi3`
+  /// wheels also work on newer ones.
   public LockOptions withMinorVersions(List<String> versions) {
     return withPythons(
         Stream.concat(

@@ -74,8 +74,7 @@ public record LockedBuildRequirement(
   }
 
   /// Merges this entry of the build lock with a newer entry for the same build tool. The result
-  /// lists the files of both. If either entry lists only an sdist, returns the newer entry
-  /// unchanged.
+  /// lists the files of both. If either entry lists no wheel, returns the newer entry unchanged.
   ///
   /// @throws AsamanException if the entries have different hashes for the same file name
   public LockedBuildRequirement merge(LockedBuildRequirement newer) {
@@ -97,7 +96,7 @@ public record LockedBuildRequirement(
     return new LockedBuildRequirement(release, List.copyOf(filesByName.values()), prebuiltWheelReason);
   }
 
-  public LockedBuildRequirement withBinaryOrigin(Optional<BuildToolWheel.Origin> origin) {
-    return new LockedBuildRequirement(release, files, origin);
+  public LockedBuildRequirement withPrebuiltWheelReason(Optional<BuildToolWheel.Origin> reason) {
+    return new LockedBuildRequirement(release, files, reason);
   }
 }

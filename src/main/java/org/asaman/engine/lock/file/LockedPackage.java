@@ -24,13 +24,17 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param source the sdist; empty for a local project folder
 /// @param requested true if the user's requirements list the package; false if it is only needed to
 ///   build other packages
-/// @param cutoff the `--exclude-newer` date for the build requirements; empty if there are none
+/// @param cutoff the `--exclude-newer` date for the build requirements; empty if there was nothing
+///   to resolve
 /// @param undatedTools the build requirements whose upload times are unknown
 /// @param requires the requirement strings from `build-system.requires` and from the user's
 ///   settings
-/// @param dynamicRequires the requirement strings from `get_requires_for_build_wheel`
+/// @param dynamicRequires the requirement strings from the backend's `get_requires_for_build_*`
+///   hooks
 /// @param buildRequirements the exact versions that all those requirements resolved to
-/// @param pins the pinned inputs for native code, such as compilers and libraries
+/// @param settings the package's asaman settings as lines of text, such as `environment CC=gcc`
+/// @param pins the package's own compilers, libraries and other native inputs; only `--hermetic`
+///   builds have any
 /// @param installer a snapshot of the user's uv or pip settings, which builds use instead of the
 ///   current settings
 public record LockedPackage(

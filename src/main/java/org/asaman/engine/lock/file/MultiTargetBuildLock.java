@@ -48,8 +48,8 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
             .thenComparing(lock -> lock.target().platform() != target.platform()));
   }
 
-  /// Returns the first build lock whose Python version and platform match the wheel's tags. Falls
-  /// back to a build lock whose Python can install the wheel, and finally to the first in the list.
+  /// Returns the first build lock whose Python can install the wheel. Falls back to the first lock
+  /// that matches the wheel's ABI and platform tags, and finally to the first in the list.
   public BuildLock bestMatch(WheelName wheel) {
     return Collections.min(
         locks,

@@ -114,7 +114,7 @@ public final class ExpectedBuildInputsFinder {
 
   /// Guesses whether asaman built the wheels in a folder. Returns true if the folder contains
   /// `.build.json` files. Also returns true for the project's output folder, if the project has a
-  /// build lock.
+  /// build lock. Without a build lock, that folder may just hold downloaded wheels.
   public static boolean containsBuiltWheels(Path folder) {
     return hasBuildRecords(folder)
         || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty()

@@ -64,8 +64,8 @@ public record WheelRebuildRequest(
     return new BatchKey(request, expected.authoritativeFile(), plan().toolchain());
   }
 
-  /// Returns true if the wheel's source comes from a package index, rather than from Git, a URL or
-  /// a local path.
+  /// Returns true if the wheel's source comes from a package index. A source from Git, a URL or a
+  /// local path has no published release to compare with its repository.
   public boolean isFromIndex() {
     return expected
         .line()

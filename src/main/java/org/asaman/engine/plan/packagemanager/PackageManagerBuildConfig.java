@@ -23,7 +23,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param requirements the project's dependencies
 /// @param nonIndexSources the git, URL or path sources of packages. These packages must never be
 ///   fetched from an index
-/// @param config the project's asaman settings
+/// @param config the project's asaman settings, which also apply to build tools built from source
 /// @param warnings one message for each installer setting that asaman ignores
 public record PackageManagerBuildConfig(
     List<Setting> globalSettings,
@@ -62,8 +62,9 @@ public record PackageManagerBuildConfig(
         .findFirst();
   }
 
-  /// Returns true if the user's settings force a build tool to be built from source. Either
-  /// `no-binary` lists the tool, or the user has configured patches for it.
+  /// Returns true if a build tool must be built from source, because `no-binary` lists it or the
+  /// user has configured patches for it. Both the resolver and existing build locks must obey this
+  /// rule.
   ///
   /// If the application also depends on the tool at run time, the patches are meant for that
   /// dependency and are ignored here.

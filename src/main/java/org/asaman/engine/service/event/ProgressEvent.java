@@ -35,11 +35,11 @@ public sealed interface ProgressEvent {
   /// The estimated duration of a starting build, taken from the previous build of the same package.
   record DurationEstimate(String subject, Duration duration) implements ProgressEvent {}
 
-  /// The progress of a large download. When the download ends, a [Waiting] event reports that the
-  /// package is queued for its next phase.
+  /// The progress of a large download, whose `subject` is the file name. A [Waiting] event follows
+  /// when the download ends.
   record Download(String subject, long receivedBytes, long totalBytes) implements ProgressEvent {}
 
-  /// A package has left its current phase and is queued for the next one.
+  /// Reports that a package is queued for its next phase, or that a download has ended.
   record Waiting(String subject) implements ProgressEvent {}
 
   /// Reports that a package is done. `detail` says where to find the output, if there is any.

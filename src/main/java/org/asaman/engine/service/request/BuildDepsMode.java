@@ -6,8 +6,7 @@ import java.util.Locale;
 public enum BuildDepsMode {
   /// Downloads build requirements as published wheels from an index.
   BINARY,
-  /// Build requirements such as setuptools are themselves built from source. Their sdists are
-  /// pinned in asaman's lock file.
+  /// Builds requirements such as setuptools from their sdists, which the build lock pins.
   SOURCE;
 
   @Override

@@ -130,7 +130,6 @@ public record BuildSettings(
         newToolchain);
   }
 
-  /// Returns a copy with a different `SOURCE_DATE_EPOCH`.
   public BuildSettings withEpoch(long newEpoch) {
     return forRebuild(output, newEpoch, buildDeps, repair);
   }

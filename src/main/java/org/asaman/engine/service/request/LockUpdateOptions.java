@@ -59,7 +59,7 @@ public record LockUpdateOptions(
   }
 
   /// Returns the toolchain from the existing build lock. Returns empty if the user is upgrading
-  /// everything (`--upgrade`) or a part of the toolchain (such as `--upgrade python`).
+  /// everything (`--upgrade`), or a program that every build gets (such as `--upgrade python`).
   public Optional<PinnedToolchain> findReusableToolchain(Optional<BuildLock> existingLock) {
     return existingLock
         .filter(_ -> !upgradeAll)

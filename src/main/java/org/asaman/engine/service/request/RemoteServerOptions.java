@@ -82,7 +82,8 @@ public record RemoteServerOptions(
   }
 
   /// Returns the servers on which `asaman stress` rebuilds wheels to test their reproducibility.
-  /// Reads only the `--remote` option, and ignores environment variables and settings files.
+  /// Only `--remote` selects them: server URLs in environment variables and settings files are
+  /// ignored.
   public List<Server> selectRebuildServers(BuildRequest request, TargetSystem system) {
     throwUsageIf(
         cacheUrl.isPresent(),

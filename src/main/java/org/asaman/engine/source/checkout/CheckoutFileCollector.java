@@ -44,8 +44,8 @@ final class CheckoutFileCollector {
     return entries.containsKey(relativePath(path)) || pendingFiles.containsKey(relativePath(path));
   }
 
-  /// Adds `sourceFile` to the snapshot at `path`. Does nothing unless `sourceFile` is a regular
-  /// file.
+  /// Adds `sourceFile`, which the build will see at `path`. Does nothing unless `sourceFile` is a
+  /// regular file.
   void addFile(Path path, Path sourceFile) throws IOException {
     if (Files.isRegularFile(sourceFile, LinkOption.NOFOLLOW_LINKS)
         && pendingFiles.putIfAbsent(relativePath(path), sourceFile) == null) {

@@ -22,7 +22,7 @@ import org.asaman.formats.project.DirectoryLister;
 /// from git, `.egg-info` folders are skipped too, because they may contain an outdated version
 /// number.
 record CheckoutFileSelector(
-    CheckoutFileCollector snapshot,
+    CheckoutFileCollector collector,
     Path project,
     Path outputFolder,
     boolean versionFromGit,
@@ -38,27 +38,27 @@ record CheckoutFileSelector(
   List<GitWorkTree> addTracked(GitWorkTree tree, boolean detached) throws IOException {
     List<GitWorkTree> trees = new ArrayList<>(List.of(tree));
     Optional<WindowsCheckoutNormalizer> normalizer = tree.createWindowsNormalizer();
-    new SandboxGitDirectoryWriter(tree, snapshot, detached).addToSnapshot(normalizer);
+    new SandboxGitDirectoryWriter(tree, collector, detached).write(normalizer);
     for (var entry : tree.indexEntries().entrySet()) {
       Path path = tree.root().resolve(entry.getKey());
-      if (snapshot.isTooLarge() || !isSafeTrackedPath(path, detached)) {
+      if (collector.isTooLarge() || !isSafeTrackedPath(path, detached)) {
         continue;
       }
       if (normalizer.isPresent()
           && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
           && checkReadable(path)) {
-        normalizer.get().addFile(entry.getKey(), entry.getValue(), snapshot);
+        normalizer.get().addFile(entry.getKey(), entry.getValue(), collector);
       } else if (!entry.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
         addFileOrSymlink(path);
-        if (!snapshot.contains(path) && Files.isSymbolicLink(path)) {
+        if (!collector.contains(path) && Files.isSymbolicLink(path)) {
           // The symlink's target is not available to the build. Add the symlink anyway, or git
           // would report it as deleted.
-          snapshot.addSymlink(path, Files.readSymbolicLink(path));
+          collector.addSymlink(path, Files.readSymbolicLink(path));
         }
       } else if (Files.exists(path.resolve(".git"))) {
         trees.addAll(addTracked(tree.openSubmodule(path), detached));
       } else {
-        snapshot.addFolder(path);
+        collector.addFolder(path);
       }
     }
     return trees;
@@ -73,7 +73,7 @@ record CheckoutFileSelector(
   private boolean isSafeTrackedPath(Path path, boolean forRelease) throws IOException {
     Path folder = path.resolveSibling("");
     if (!path.equals(path.normalize())
-        || !folder.startsWith(snapshot.root())
+        || !folder.startsWith(collector.root())
         || !Files.isDirectory(folder)) {
       return false;
     }
@@ -86,7 +86,7 @@ record CheckoutFileSelector(
       AsamanException spellingError =
           AsamanException.badFile(
               realPath,
-              "is spelled " + snapshot.relativePath(folder) + " in git",
+              "is spelled " + collector.relativePath(folder) + " in git",
               "rename it, or use a fresh clone");
       if (forRelease) {
         throw spellingError;
@@ -96,13 +96,13 @@ record CheckoutFileSelector(
     return realPath.equals(folder);
   }
 
-  /// Adds a folder's contents to the snapshot, recursively. Skips caches, virtual environments, and
-  /// previously built wheels and sdists.
+  /// Adds a folder's contents recursively. Skips caches, virtual environments, and previously built
+  /// wheels and sdists.
   void addFolder(Path folder) throws IOException {
     if (!folder.equals(project)
-        && !snapshot.contains(folder.resolve("config"))
+        && !collector.contains(folder.resolve("config"))
         && GitDirectoryCopier.needsFiltering(folder)) {
-      new GitDirectoryCopier(snapshot, listener).copy(folder);
+      new GitDirectoryCopier(collector, listener).copy(folder);
       return;
     }
     List<Path> paths = DirectoryLister.list(folder);
@@ -112,8 +112,8 @@ record CheckoutFileSelector(
             || paths.stream()
                 .anyMatch(path -> path.toString().endsWith(".whl" + BuildRecord.SUFFIX));
     for (Path path : paths) {
-      if (snapshot.isTooLarge()
-          || (path.endsWith(".git") && snapshot.contains(path.resolve("HEAD")))) {
+      if (collector.isTooLarge()
+          || (path.endsWith(".git") && collector.contains(path.resolve("HEAD")))) {
         continue;
       }
       if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -137,19 +137,19 @@ record CheckoutFileSelector(
     if (!readable && Files.exists(path)) {
       listener.accept(
           new ProgressEvent.Warning(
-              snapshot.relativePath(path) + " cannot be read, so the build does not see it"));
+              collector.relativePath(path) + " cannot be read, so the build does not see it"));
     }
     return readable;
   }
 
   private void addFileOrSymlink(Path path) throws IOException {
-    if (snapshot.contains(path)) {
+    if (collector.contains(path)) {
       return;
     }
     if (Files.isSymbolicLink(path)) {
       addSymlink(path);
     } else if (checkReadable(path)) {
-      snapshot.addFile(path, path);
+      collector.addFile(path, path);
     }
   }
 
@@ -162,13 +162,13 @@ record CheckoutFileSelector(
     Path target = Files.readSymbolicLink(link);
     if (!Files.exists(link)) {
       if (!target.isAbsolute()) {
-        snapshot.addSymlink(link, target);
+        collector.addSymlink(link, target);
       }
       return;
     }
     Path realPath = link.toRealPath();
-    if (realPath.startsWith(snapshot.root())) {
-      snapshot.addSymlink(
+    if (realPath.startsWith(collector.root())) {
+      collector.addSymlink(
           link,
           target.isAbsolute()
               ? link.resolveSibling("")
@@ -176,17 +176,17 @@ record CheckoutFileSelector(
                   .resolve(Files.isDirectory(realPath) ? "." : "")
               : target);
       if (!realPath.startsWith(project)
-          && !("/" + snapshot.relativePath(realPath)).contains("/.")) {
-        snapshot.addFile(realPath, realPath);
+          && !("/" + collector.relativePath(realPath)).contains("/.")) {
+        collector.addFile(realPath, realPath);
       }
     } else if (isDocumentInParentFolder(realPath)) {
-      snapshot.addFile(link, realPath);
+      collector.addFile(link, realPath);
     } else {
 
       if (link.startsWith(project)) {
         listener.accept(
             new ProgressEvent.Warning(
-                snapshot.relativePath(link)
+                collector.relativePath(link)
                     + " links to "
                     + target
                     + ", which the build may not read; copy it into the project if the build needs it"));

@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.PortablePath;
 ///
 /// Copies only safe files, such as objects and refs. Skips reflogs, hooks and `FETCH_HEAD`, because
 /// they can contain credentials.
-record GitDirectoryCopier(CheckoutFileCollector snapshot, Consumer<ProgressEvent> listener) {
+record GitDirectoryCopier(CheckoutFileCollector collector, Consumer<ProgressEvent> listener) {
   private static final Pattern ALLOWED_FOLDERS =
       Pattern.compile("(objects|refs|modules|worktrees)(/.*)?|info");
   private static final Pattern ALLOWED_FILES =
@@ -85,13 +85,13 @@ record GitDirectoryCopier(CheckoutFileCollector snapshot, Consumer<ProgressEvent
       listener.accept(
           new ProgressEvent.Warning(
               "the build does not see "
-                  + snapshot.relativePath(gitDirectory)
+                  + collector.relativePath(gitDirectory)
                   + ", because its reftable can hold logins; if it needs it, use git clone --ref-format=files"));
       return;
     }
-    snapshot.addFolder(gitDirectory.resolve("refs"));
-    snapshot.addFolder(gitDirectory.resolve("objects"));
-    snapshot.addText(
+    collector.addFolder(gitDirectory.resolve("refs"));
+    collector.addFolder(gitDirectory.resolve("objects"));
+    collector.addText(
         gitDirectory.resolve("config"),
         GitConfigFilter.renderAllowed(GitConfigFilter.parse(readConfig(gitDirectory))));
     copyAllowedFiles(gitDirectory, gitDirectory);
@@ -99,13 +99,13 @@ record GitDirectoryCopier(CheckoutFileCollector snapshot, Consumer<ProgressEvent
 
   private void copyAllowedFiles(Path gitDirectory, Path folder) throws IOException {
     for (Path path : listReadable(folder)) {
-      if (snapshot.isTooLarge()) {
+      if (collector.isTooLarge()) {
         return;
       }
       String relativePath = PortablePath.relativize(gitDirectory, path);
       if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
         if (ALLOWED_FILES.matcher(relativePath).matches()) {
-          snapshot.addFile(path, path);
+          collector.addFile(path, path);
         }
       } else if (relativePath.startsWith("modules/") && isGitDirectory(path)) {
         copy(path);

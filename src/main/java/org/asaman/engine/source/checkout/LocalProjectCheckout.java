@@ -30,11 +30,11 @@ public final class LocalProjectCheckout {
   private final SourceTree files;
   private final List<GitWorkTree> workTrees;
 
-  private LocalProjectCheckout(CheckoutFileCollector snapshot, Path project, List<GitWorkTree> workTrees)
+  private LocalProjectCheckout(CheckoutFileCollector collector, Path project, List<GitWorkTree> workTrees)
       throws IOException {
-    this.root = snapshot.root();
-    this.subdirectory = project.equals(root) ? "" : snapshot.relativePath(project);
-    this.files = snapshot.readIntoCache();
+    this.root = collector.root();
+    this.subdirectory = project.equals(root) ? "" : collector.relativePath(project);
+    this.files = collector.readIntoCache();
     this.workTrees = workTrees;
   }
 
@@ -70,12 +70,12 @@ public final class LocalProjectCheckout {
       for (Scope scope :
           workTree.isPresent() ? List.of(Scope.values()) : List.of(Scope.PROJECT_FOLDER_ONLY)) {
         boolean withGit = scope != Scope.PROJECT_FOLDER_ONLY;
-        CheckoutFileCollector snapshot =
+        CheckoutFileCollector collector =
             new CheckoutFileCollector(withGit ? root.orElseThrow() : project, store);
         Set<ProgressEvent> events = new LinkedHashSet<>();
         CheckoutFileSelector selector =
             new CheckoutFileSelector(
-                snapshot,
+                collector,
                 project,
                 Files.exists(outputFolder) ? outputFolder.toRealPath() : outputFolder,
                 versionFromGit,
@@ -85,7 +85,7 @@ public final class LocalProjectCheckout {
         if (scope != Scope.TRACKED_ONLY) {
           selector.addFolder(project);
         }
-        if (!snapshot.isTooLarge()) {
+        if (!collector.isTooLarge()) {
           if (workTree.isPresent() && scope != Scope.TRACKED_AND_PROJECT_FOLDER) {
             events.add(
                 new ProgressEvent.Warning(
@@ -97,7 +97,7 @@ public final class LocalProjectCheckout {
                             : "only " + folder + ", without git")));
           }
           events.forEach(listener::onEvent);
-          return new LocalProjectCheckout(snapshot, project, workTrees);
+          return new LocalProjectCheckout(collector, project, workTrees);
         }
       }
       throw AsamanException.badFile(

@@ -21,7 +21,7 @@ import org.asaman.formats.requirements.PortablePath;
 /// @param detached if true, the copy gets a detached `HEAD`, so that the build cannot tell which
 ///   branch is checked out
 record SandboxGitDirectoryWriter(
-    GitWorkTree workTree, CheckoutFileCollector snapshot, boolean detached) {
+    GitWorkTree workTree, CheckoutFileCollector collector, boolean detached) {
 
   static final int MAX_TEXT_BYTES = 1 << 20;
 
@@ -29,52 +29,52 @@ record SandboxGitDirectoryWriter(
   /// `objects/info/alternates`. Git has the same limit.
   private static final int MAX_ALTERNATES = 5;
 
-  void addToSnapshot(Optional<WindowsCheckoutNormalizer> normalizer) throws IOException {
+  void write(Optional<WindowsCheckoutNormalizer> normalizer) throws IOException {
     GitRunner git = workTree.git();
-    snapshot.addFolder(snapshotPath("refs"));
-    snapshot.addFolder(snapshotPath("objects"));
+    collector.addFolder(targetPath("refs"));
+    collector.addFolder(targetPath("objects"));
     Optional<String> branch =
         detached && workTree.head().isPresent()
             ? Optional.empty()
             : git.runOptional("symbolic-ref", "--quiet", "HEAD");
-    snapshot.addText(
-        snapshotPath("HEAD"),
+    collector.addText(
+        targetPath("HEAD"),
         branch.map(name -> "ref: " + name).or(workTree::head).orElse("") + "\n");
-    snapshot.addText(
-        snapshotPath("packed-refs"),
+    collector.addText(
+        targetPath("packed-refs"),
         git.run("for-each-ref", "--format=%(objectname) %(refname)")
             .lines()
             .map(line -> line + "\n")
             .collect(Collectors.joining()));
     // Some build scripts read the branch's loose ref file directly, without running git.
     branch.ifPresent(name ->
-        workTree.head().ifPresent(commit -> snapshot.addText(snapshotPath(name), commit + "\n")));
-    snapshot.addText(snapshotPath("config"), renderConfig());
+        workTree.head().ifPresent(commit -> collector.addText(targetPath(name), commit + "\n")));
+    collector.addText(targetPath("config"), renderConfig());
     Path excludesFile = findGlobalExcludesFile();
-    snapshot.addText(
-        snapshotPath("info/exclude"),
+    collector.addText(
+        targetPath("info/exclude"),
         readTextOrEmpty(Files.exists(excludesFile) ? excludesFile.toRealPath() : excludesFile)
             + "\n"
             + readTextOrEmpty(resolveGitPath("info/exclude")));
     if (normalizer.isPresent()) {
-      snapshot.addBytes(
-          snapshotPath("index"),
-          normalizer.get().createIndex(snapshot.store()),
+      collector.addBytes(
+          targetPath("index"),
+          normalizer.get().createIndex(collector.store()),
           /* executable= */ false);
     } else {
-      snapshot.addFile(snapshotPath("index"), resolveGitPath("index"));
+      collector.addFile(targetPath("index"), resolveGitPath("index"));
     }
-    snapshot.addFile(snapshotPath("shallow"), resolveGitPath("shallow"));
+    collector.addFile(targetPath("shallow"), resolveGitPath("shallow"));
     String sharedIndex = git.run("rev-parse", "--shared-index-path");
     if (!sharedIndex.isEmpty()) {
-      snapshot.addFile(
-          snapshotPath(String.valueOf(Path.of(sharedIndex).getFileName())),
+      collector.addFile(
+          targetPath(String.valueOf(Path.of(sharedIndex).getFileName())),
           workTree.root().resolve(sharedIndex));
     }
     addObjects(resolveGitPath("objects"), MAX_ALTERNATES);
   }
 
-  private Path snapshotPath(String name) {
+  private Path targetPath(String name) {
     return workTree.root().resolve(".git").resolve(name);
   }
 
@@ -126,7 +126,7 @@ record SandboxGitDirectoryWriter(
       for (Path file : files.toList()) {
         String name = PortablePath.relativize(realFolder, file);
         if (name.matches("[0-9a-f]{2}/[0-9a-f]{38,62}|pack/[\\w-]+\\.(pack|idx)")) {
-          snapshot.addFile(snapshotPath("objects/" + name), file);
+          collector.addFile(targetPath("objects/" + name), file);
         }
       }
     }

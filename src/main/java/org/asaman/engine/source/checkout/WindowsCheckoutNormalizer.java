@@ -31,16 +31,16 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
             .collect(Collectors.toSet()));
   }
 
-  /// Adds a tracked regular file to the snapshot, as git would have checked it out on Linux.
-  void addFile(String path, GitWorkTree.Entry entry, CheckoutFileCollector snapshot) throws IOException {
+  /// Adds a tracked regular file to `collector`, as git would have checked it out on Linux.
+  void addFile(String path, GitWorkTree.Entry entry, CheckoutFileCollector collector) throws IOException {
     Path file = workTree.root().resolve(path);
     boolean executable = entry.mode().equals("100755");
     if (entry.mode().equals(SYMLINK_MODE)) {
-      snapshot.addSymlink(file, SandboxGitDirectoryWriter.readTextOrEmpty(file));
+      collector.addSymlink(file, SandboxGitDirectoryWriter.readTextOrEmpty(file));
     } else if (isConverted(path)) {
-      snapshot.addBytes(file, readWithLfEndings(file), executable);
+      collector.addBytes(file, readWithLfEndings(file), executable);
     } else {
-      snapshot.addFile(file, file, executable);
+      collector.addFile(file, file, executable);
     }
   }
 
@@ -59,7 +59,8 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
     return Files.readString(file, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1);
   }
 
-  /// Creates a new `.git/index`, so that git in the sandbox does not mistake files for modified.
+  /// Creates a new `.git/index`, so that git in the sandbox does not report unchanged files as
+  /// modified.
   ///
   /// The user's index cannot be reused. It records file sizes, which change when asaman converts
   /// CRLF to LF.

@@ -35,8 +35,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
 
   private static final String DEFAULT_REGISTRY = "crates-io";
 
-  /// Identifies crates.io: this is the SHA-256 of the `source` URL that its crates have in
-  /// `Cargo.lock`. Crates from a mirror of crates.io have the same URL.
+  /// The SHA-256 of the `source` URL that `Cargo.lock` uses for Cargo's default registry. The URL
+  /// is the same if a mirror replaces that registry.
   private static final String DEFAULT_SOURCE_SHA256 =
       "c19b7c6f923b580ac259164a89f2577984ad5ab09ee9d583b888f934adbbe8d0";
 
@@ -80,11 +80,12 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     }
   }
 
-  /// Removes the git URLs from a `Cargo.lock`, so that Cargo cannot contact those servers.
+  /// Removes the git URLs from a `Cargo.lock`, so that Cargo cannot contact those servers. Each git
+  /// `source` line becomes the comment `# from git`, which `fetch.py` looks for.
   ///
-  /// All other URLs must refer to crates.io. Backslashes are forbidden, because an escape sequence
-  /// could hide a URL. If the file breaks these rules, its text is replaced with an error message,
-  /// which Cargo shows when it fails to parse the file.
+  /// All other URLs must refer to the default registry. Backslashes are forbidden, because an
+  /// escape sequence could hide a URL. If the file breaks these rules, returns an error message
+  /// instead of its text.
   private static String sanitizeLock(String text) {
     String strippedText =
         text.replaceAll("(?m)^#.*", "")
@@ -164,7 +165,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
   /// servers.
   ///
   /// The caller removes all fields of such a dependency, which makes Cargo reject it. If only the
-  /// URL were removed, Cargo would download an unrelated crate of the same name from crates.io.
+  /// URL were removed, Cargo would download an unrelated crate of the same name from the default
+  /// registry.
   private static boolean usesGitOrOtherRegistry(TomlTableReader dependency) {
     return dependency.has("git")
         || dependency.has("registry-index")

@@ -45,7 +45,8 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
   }
 
   /// Returns true if an sdist's metadata files, such as `pyproject.toml`, are still cached. They
-  /// are cached separately from the sdist's tarball, and can be evicted before it.
+  /// can be evicted before the sdist's tarball, because a build from the tarball neither restores
+  /// them nor marks them as used.
   private boolean hasMetadataFiles(Digest tree) {
     try {
       return new MerkleTreeStore(store)

@@ -29,9 +29,10 @@ import org.asaman.formats.requirements.Version;
 /// An sdist or project folder that is ready to build, with its metadata and settings.
 ///
 /// @param tree the digest of the unpacked source, including the user's patches and extra files
-/// @param config the user's asaman settings for this package
+/// @param config this package's options, from asaman's settings and from its requirement line
 /// @param lockedUploadTime the sdist's upload time according to a lock file such as `uv.lock`
-/// @param pins the pinned inputs for native code, such as compilers and libraries
+/// @param pins this package's pinned inputs for a `--hermetic` build, such as compilers and
+///   libraries
 /// @param installer the user's uv or pip settings for this package
 public record SourcePackage(
     ProjectName name,
@@ -118,7 +119,7 @@ public record SourcePackage(
   }
 
   /// Returns the details that [LockedDistributionVerifier] needs to check this sdist against the
-  /// package index. The download URL is included only if `pinFile` is a build lock.
+  /// package index. Omits the download URL if `pinFile` is a build record or a recipe.
   public LockedDistributionVerifier.Pin toPin(
       PinnedBuildInputsFile pinFile, DistributionFile file) {
     return new LockedDistributionVerifier.Pin(
@@ -146,7 +147,7 @@ public record SourcePackage(
   ///
   /// Do not rename these fields: they are the JSON keys in the cache.
   ///
-  /// @param url the download URL without credentials, or only the file name for a local file
+  /// @param url the download URL without credentials; empty for a local file
   public record SdistFile(
       String fileName, Digest digest, Optional<URI> url, Optional<Instant> uploadTime) {
 
@@ -156,8 +157,7 @@ public record SourcePackage(
     }
   }
 
-  /// Returns a label such as `numpy 2.0.0` or `the project in src/app`. It is used in messages and
-  /// to name the build directory.
+  /// Returns a label for messages, such as `numpy 2.0.0` or `the project in src/app`.
   public String subject() {
     return isFolder() ? sdist.fileName() : name + " " + version;
   }
@@ -181,7 +181,8 @@ public record SourcePackage(
   }
 
   /// Returns true if compiling will probably take minutes, because the package uses Rust or is a
-  /// large sdist with native code.
+  /// large sdist with native code. The guess relies on the pinned conda packages, and is false if
+  /// there are none.
   public boolean isLikelySlowToBuild() {
     return pins.packages().stream()
         .anyMatch(condaPackage ->

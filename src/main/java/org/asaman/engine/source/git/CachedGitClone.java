@@ -75,7 +75,7 @@ public final class CachedGitClone implements AutoCloseable {
 
   /// Returns the remote's branches and tags. They are listed once per run and then cached.
   public GitRefs refs() {
-    return cache.remoteState().cachedRefs(remote, client::listRefs);
+    return cache.sharedState().cachedRefs(remote, client::listRefs);
   }
 
   /// Lists the remote's branches and tags, bypassing the cache of [#refs].

@@ -62,8 +62,8 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
   /// Checks out the commit with its recent history and tags. The result can change over time,
   /// because the repository's owner can add or move tags.
   ///
-  /// @param hiddenTagCount how many of the newest tags to omit, to recreate the repository as it
-  ///   was before they were added
+  /// @param hiddenTagCount how many tags to omit, starting with those nearest to the commit. This
+  ///   recreates the repository as it was before they were added
   public void writeWithHistory(int hiddenTagCount) throws IOException {
     LazyGitCommitTree files = new LazyGitCommitTree(repository, commit, Optional.empty());
     writeFiles(files);

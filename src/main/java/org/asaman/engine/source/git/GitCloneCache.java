@@ -24,7 +24,7 @@ public record GitCloneCache(
     GitHostAllowlist allowedHosts,
     Duration timeout,
     long maxBytes,
-    SharedGitClientState remoteState) {
+    SharedGitClientState sharedState) {
   private static final String CACHE_SECTION = "git";
 
   public GitCloneCache(

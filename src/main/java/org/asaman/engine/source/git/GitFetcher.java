@@ -108,8 +108,8 @@ final class GitFetcher {
     }
   }
 
-  /// Fetches git objects in one HTTP request, without telling the server which commits the clone
-  /// already has.
+  /// Fetches git objects without telling the server which commits the clone already has. In an open
+  /// HTTP session, this takes only one request.
   ///
   /// Use this only for blobs and trees, or for the first fetch into an empty clone.
   ///

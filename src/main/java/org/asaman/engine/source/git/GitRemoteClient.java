@@ -44,7 +44,7 @@ final class GitRemoteClient implements AutoCloseable {
   private static final String PROBE_PAGE_PATH = "/tags";
 
   private final GitCloneCache cache;
-  private final SharedGitClientState remoteState;
+  private final SharedGitClientState sharedState;
   private final GitRemote remote;
   private final boolean allowPrivate;
   private final GitRunner metadataGit;
@@ -67,7 +67,7 @@ final class GitRemoteClient implements AutoCloseable {
   /// @param git supplies the working directory and environment for git commands
   GitRemoteClient(GitCloneCache cache, GitRemote remote, boolean allowPrivate, GitRunner git) {
     this.cache = cache;
-    this.remoteState = cache.remoteState();
+    this.sharedState = cache.sharedState();
     this.remote = remote;
     this.allowPrivate = allowPrivate;
     this.metadataGit =
@@ -162,7 +162,7 @@ final class GitRemoteClient implements AutoCloseable {
     int errorRetries = 0;
     redirectCount = 0;
     while (true) {
-      if (hasToken() && !allowPrivate && remoteState.rateLimitingServers.contains(serverUrl())) {
+      if (hasToken() && !allowPrivate && sharedState.rateLimitingServers.contains(serverUrl())) {
         var _ = probeVisibility();
       }
       boolean withToken = hasToken() && (allowPrivate || isKnownPublic());
@@ -172,7 +172,7 @@ final class GitRemoteClient implements AutoCloseable {
       switch (response.kind()) {
         case DONE -> {
           if (!remote.fromUser()) {
-            remoteState.publicRepositories.add(effectiveUrl());
+            sharedState.publicRepositories.add(effectiveUrl());
           }
           return response.result().stdout();
         }
@@ -220,12 +220,12 @@ final class GitRemoteClient implements AutoCloseable {
           tokenForbidden ? "refuses the token (status 403)" : "does not exist, or needs a login",
           tokenForbidden ? "check what the token may read" : "");
     }
-    remoteState.rateLimitingServers.add(serverUrl());
+    sharedState.rateLimitingServers.add(serverUrl());
     return hasToken() && isKnownPublic();
   }
 
   private void pauseOrGiveUp(int previousPauses, GitServerResponse response, boolean withToken) {
-    GitRateLimiter rateLimiter = remoteState.rateLimiter(serverUrl());
+    GitRateLimiter rateLimiter = sharedState.rateLimiter(serverUrl());
     String host = serverUrl().replaceAll(".*://|/", "");
     if (withToken && response.kind() == Kind.UNAUTHORIZED) {
       throw rateLimiter.giveUp(
@@ -238,7 +238,7 @@ final class GitRemoteClient implements AutoCloseable {
           AsamanException.badFile(
               host,
               "is limiting git requests from this machine",
-              remoteState.tokens.hasToken(serverUrl())
+              sharedState.tokens.hasToken(serverUrl())
                   ? "try again later; what was fetched is kept"
                   : "set %s to %s=TOKEN, or try again later"
                       .formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host)));
@@ -246,17 +246,17 @@ final class GitRemoteClient implements AutoCloseable {
   }
 
   private boolean hasToken() {
-    return !tokenForbidden && remoteState.tokens.hasToken(serverUrl());
+    return !tokenForbidden && sharedState.tokens.hasToken(serverUrl());
   }
 
   private boolean isKnownPublic() {
-    return remoteState.publicRepositories.contains(effectiveUrl());
+    return sharedState.publicRepositories.contains(effectiveUrl());
   }
 
-  /// Checks whether the repository is public, and caches a positive answer.
+  /// Checks whether a GitHub repository is public, and caches a positive answer.
   ///
-  /// Asks GitHub's API if the user has a token. Otherwise requests the repository's web page
-  /// anonymously, which may hit a rate limit.
+  /// Tries GitHub's API first if the user has a token, because anonymous web requests are
+  /// rate-limited too. Falls back to the repository's web page.
   private Kind probeVisibility() {
     Optional<Boolean> isPrivate =
         !isKnownPublic() && onGitHub && hasToken() ? fetchPrivateFlag() : Optional.empty();
@@ -266,7 +266,7 @@ final class GitRemoteClient implements AutoCloseable {
     if (isPrivate.get()) {
       return Kind.NOT_FOUND;
     }
-    remoteState.publicRepositories.add(effectiveUrl());
+    sharedState.publicRepositories.add(effectiveUrl());
     return Kind.PAGE;
   }
 
@@ -284,7 +284,7 @@ final class GitRemoteClient implements AutoCloseable {
     }
     GitRunner anonymousGit = prepareAnonymous(apiUrl);
     Map<String, String> environment = new HashMap<>(anonymousGit.environment());
-    remoteState.tokens.addBearerAuth(environment, serverUrl(), apiUrl);
+    sharedState.tokens.addBearerAuth(environment, serverUrl(), apiUrl);
     GitRunner git =
         anonymousGit.withConfig(List.of("http." + apiUrl + ".followRedirects=false"), environment);
     try (ScratchFolder folder = cache.store().createScratchFolder("api")) {
@@ -339,7 +339,7 @@ final class GitRemoteClient implements AutoCloseable {
         if (nonexistentPageKind != Kind.NOT_FOUND) {
           return nonexistentPageKind;
         }
-        remoteState.publicRepositories.add(effectiveUrl());
+        sharedState.publicRepositories.add(effectiveUrl());
       } else {
         return response.kind();
       }
@@ -402,8 +402,8 @@ final class GitRemoteClient implements AutoCloseable {
               + ", which is not on a known code host",
           "");
     }
-    // Make git use the redirect URL unchanged. Mapping the URL to itself overrides any `insteadOf`
-    // rewrite rules in the user's git config.
+    // The user's `insteadOf` rules already produced this server's URL. Map the URL to itself, so
+    // that git does not rewrite it a second time.
     rewriteConfig = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
     effectiveUrl = null;
   }
@@ -416,7 +416,7 @@ final class GitRemoteClient implements AutoCloseable {
   /// request to `url`.
   private GitRunner prepare(
       GitRunner git, String url, boolean withToken, boolean withCredentialHelpers) {
-    remoteState.rateLimiter(serverUrl()).await();
+    sharedState.rateLimiter(serverUrl()).await();
     List<String> config = remoteConfig(url);
     if (!withCredentialHelpers || withToken) {
       config.add("credential.helper=");
@@ -429,7 +429,7 @@ final class GitRemoteClient implements AutoCloseable {
     // Limit git's memory allocations, because a small pack can decompress to a huge object.
     environment.put("GIT_ALLOC_LIMIT", "1g");
     if (withToken) {
-      remoteState.tokens.addBasicAuth(environment, serverUrl());
+      sharedState.tokens.addBasicAuth(environment, serverUrl());
     }
     if (isHttp()) {
       // Set `followRedirects=false` for this exact URL. The global setting is not enough, because a

@@ -20,8 +20,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Packs the files of a git commit into a `.tar.gz`. asaman can then read the commit like an sdist,
-/// with the same safety checks.
+/// Packs the files of a git commit or a project folder into a `.tar.gz`. asaman can then read them
+/// like an sdist, with the same safety checks.
 ///
 /// @param epochSecond the modification time of every archive member
 public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolders) {
@@ -48,13 +48,13 @@ public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolder
     try (ScratchFolder scratch = store.createScratchFolder("commit")) {
       Path tree = Files.createDirectory(scratch.resolve("tree"));
       T result = writer.checkOut(tree);
-      GitCommitArchiver packer =
+      GitCommitArchiver archiver =
           new GitCommitArchiver(
               epochSecond,
               folder ->
                   gitDirectory == GitDirectory.EXCLUDE && folder.equals(tree.resolve(".git")));
       return new PackedCommit<>(
-          store.putFile(packer.pack(tree, scratch.path(), "commit.tar.gz")), result);
+          store.putFile(archiver.pack(tree, scratch.path(), "commit.tar.gz")), result);
     } catch (IOException e) {
       throw store.ioError(e);
     }

@@ -48,8 +48,8 @@ public record SourceTree(SortedMap<String, Entry> entries) {
   /// Replaces the first symlink in `path` with its target. Returns empty if the path has no
   /// symlink.
   ///
-  /// Each `..` simply removes the previous path segment. This is safe, because symlink targets with
-  /// `..` in the middle, such as `link/../a`, were rejected earlier.
+  /// Each `..` simply removes the previous path segment. This is correct, because a symlink's
+  /// parents are always real folders, and targets such as `link/../a` were rejected earlier.
   private Optional<String> resolveFirstSymlink(String path) {
     Deque<String> segments = new ArrayDeque<>();
     for (String name : path.split("/")) {

@@ -68,13 +68,13 @@ public enum HermeticBuildRules {
                     + "; upgrade asaman"));
   }
 
-  /// Returns true if the text form of a [ToolchainSpec] must state this version number, as in
+  /// Returns true if the text form of a [ToolchainSpec] must state this revision, as in
   /// `python=3.13,rules=2`. `rules=1` is the default, and is never written.
   public boolean isExplicitInSpec() {
     return this != FIRST;
   }
 
-  /// Returns true if this version of the build rules allows several Python versions and platforms
+  /// Returns true if this revision of the build rules allows several Python versions and platforms
   /// in one build lock.
   public boolean supportsMultiTargetLock() {
     return this != FIRST;

@@ -37,8 +37,8 @@ final class LibraryVersionCheck {
       Pattern.compile("(lib/lib[^/]+?)\\.(?:a|so(?:\\.[0-9.]+)?)");
 
   /// Matches conda's compiler and glibc packages, such as `gxx_impl_linux-64` and
-  /// `sysroot_linux-64`. They ship files such as `iconv.h` that other packages also provide, which
-  /// does not count as a conflict.
+  /// `sysroot_linux-64`. They may keep their own copy of another package's file, such as `iconv.h`,
+  /// as long as it is in a different folder.
   private static final Pattern COMPILER_PACKAGE_PATTERN = Pattern.compile(".*_linux-.*");
 
   private final MerkleTreeStore treeStore;
@@ -54,7 +54,7 @@ final class LibraryVersionCheck {
   ///   `lib64/libz.a` and `lib/libz.so.1`
   private record PackageFile(String searchName, String path, Node node) {}
 
-  /// Creates a check for the conda packages of one build.
+  /// Creates a check for the conda packages that a build uses for one platform.
   ///
   /// @param trees maps each conda package to the digest of its unpacked file tree
   /// @param satisfies tests whether a package meets a requirement such as `zlib >=1.3`
@@ -141,8 +141,8 @@ final class LibraryVersionCheck {
   /// Returns the named package, followed by its sibling packages from the same project. For
   /// `libxml2`, these are `libxml2-16` and `libxml2-devel`.
   private Set<CondaPackage> findSubpackages(String name) {
-    // asaman refers to GCC by its C++ package, `gxx_impl`. Also look for the C package, `gcc_impl`,
-    // because some builds install only that one.
+    // The version constraint on GCC names its C++ package, `gxx_impl`. Also look for the C package,
+    // `gcc_impl`, so that a build lock cannot avoid the check by omitting the C++ package.
     Deque<CondaPackage> queue =
         Stream.of(name, name.replaceFirst("^gxx_impl_", "gcc_impl_"))
             .flatMap(

@@ -25,6 +25,8 @@ public record PackagePins(
 
   public static final PackagePins NONE = new PackagePins(List.of(), List.of());
 
+  /// Sorts the conda packages and the environment variables.
+  ///
   /// @throws IllegalArgumentException if `switches` has an unsupported environment variable. Only
   ///   variables that enable extension modules, such as `WITH_CYTHON`, are supported
   public PackagePins {

@@ -94,8 +94,8 @@ public final class RattlerCondaClient {
 
   /// Creates a client for conda-forge or a mirror of it.
   ///
-  /// @param networkVariables the proxy and certificate environment variables for the subprocess
-  ///   that runs py-rattler, the conda solver
+  /// @param networkVariables the proxy and certificate environment variables for the conda solver's
+  ///   process. The solver needs them if parts of the channel's index are on another host
   public RattlerCondaClient(
       CacheStore store,
       PackageIndexClient index,
@@ -226,19 +226,19 @@ public final class RattlerCondaClient {
     // Preparing the command can throw. Do it first, so that the server below is not left running.
     var _ = command.get();
     Map<String, String> variables = new HashMap<>(networkVariables.get());
-    LoopbackServer relay = channel().startProxy();
-    variables.put("CHANNEL", relay.indexUrl().url().toString());
+    LoopbackServer channelProxy = channel().startProxy();
+    variables.put("CHANNEL", channelProxy.indexUrl().url().toString());
     variables.put(
         "NO_PROXY",
-        relay.indexUrl().url().getHost()
+        channelProxy.indexUrl().url().getHost()
             + ","
             + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
     ChildProcess process = createProcess(variables);
     return new RequestResponseProcessPool.WorkerSpec(
         process,
-        relay::firstError,
+        channelProxy::firstError,
         () -> {
-          relay.close();
+          channelProxy.close();
           store.deleteTempFolder(process.workingDirectory());
         });
   }
@@ -283,7 +283,7 @@ public final class RattlerCondaClient {
   /// The Python must have a supported version and be installed on the host. An untrusted Python
   /// from a container image could tamper with the unpacked packages, which many builds share.
   private static boolean canRunClient(PythonInterpreter interpreter) {
-    return interpreter.context().fingerprint().isEmpty()
+    return interpreter.programRunner().fingerprint().isEmpty()
         && interpreter.tags().stream()
             .anyMatch(tag -> tag.toString().startsWith("cp3" + MIN_PYTHON_MINOR + "-abi3-"));
   }

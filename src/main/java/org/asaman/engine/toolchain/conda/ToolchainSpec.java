@@ -73,7 +73,10 @@ public record ToolchainSpec(
     }
   }
 
-  /// @throws IllegalArgumentException if a version is malformed
+  /// Validates the spec.
+  ///
+  /// @throws IllegalArgumentException if a version is malformed, or if a spec without Python sets
+  ///   build rules or a target platform
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
     if ((rules.isExplicitInSpec() || platform != LinuxTargetPlatform.BUILD_HOST)

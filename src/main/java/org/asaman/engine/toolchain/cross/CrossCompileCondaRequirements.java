@@ -8,8 +8,9 @@ import org.asaman.formats.config.PackageBuildConfig;
 /// The conda packages that a cross-build installs for one requirement, split by platform. Programs
 /// are installed for the build machine, and libraries for the target.
 record CrossCompileCondaRequirements(List<String> forBuildHost, List<String> forTarget) {
-  /// Conda packages that count as programs, even if the user lists them as libraries. Programs are
-  /// installed for the build machine's architecture, so that they run without emulation.
+  /// Conda packages that count as programs, even if they are requested as libraries. They are
+  /// installed for the build machine's architecture. Any other program that is requested as a
+  /// library runs in QEMU.
   private static final Set<String> PROGRAMS =
       Set.of(
           "autoconf automake bison cmake flex git go libtool m4 make meson nasm ninja nodejs perl pkg-config swig"

@@ -93,8 +93,8 @@ record BuildScriptScanner(String text) {
   /// Looks up the conda package that provides a library or program.
   ///
   /// Returns empty for git and pkg-config, because asaman adds them automatically where needed.
-  /// Also returns empty for libiconv, whose `iconv.h` would hide the one that glibc already
-  /// provides.
+  /// Also returns empty for libiconv: build scripts mention it for other operating systems, and its
+  /// `iconv.h` would hide glibc's.
   private static Optional<CondaRequirement> findKnownPackage(Kind kind, String name) {
     return DistroPackageLookup.findCondaPackage(kind, name)
         .filter(packageName -> !List.of("git", "pkg-config", "libiconv").contains(packageName))

@@ -27,7 +27,7 @@ public record CondaPinUpgrader(
     CacheStore store,
     CondaToolchainProvider toolchainProvider,
     Map<String, String> markers,
-    CondaPackageUpgradeFilter scope,
+    CondaPackageUpgradeFilter upgradeFilter,
     LockedPackage lockedPackage,
     SourcePackage source,
     ProgressListener listener) {
@@ -35,14 +35,14 @@ public record CondaPinUpgrader(
   public PackagePins upgrade() {
     List<CondaRequirement> requirements = collectRequirements();
     Optional<Set<String>> linkedLibraries =
-        scope
+        upgradeFilter
             .librariesBundledBy(lockedPackage)
             .or(() ->
                 Optional.of(
                     toolchainProvider.findLinkablePackages(currentToolchain(), requirements)));
     List<List<CondaPackage>> libraries =
-        scope.names().stream()
-            .map(name -> scope.packagesToUpgrade(name, lockedPackage, linkedLibraries))
+        upgradeFilter.names().stream()
+            .map(name -> upgradeFilter.packagesToUpgrade(name, lockedPackage, linkedLibraries))
             .toList();
     CondaSolverResult solution =
         toolchainProvider.upgrade(currentToolchain(), requirements, flatten(libraries));
@@ -51,7 +51,7 @@ public record CondaPinUpgrader(
     report(solution.heldBack(), upgradedToolchain, libraries, requirements);
     return new PackagePins(
         upgradedToolchain.packages().stream()
-            .filter(pin -> !scope.sharedToolchain().packages().contains(pin))
+            .filter(pin -> !upgradeFilter.sharedToolchain().packages().contains(pin))
             .toList(),
         lockedPackage.pins().switches(),
         lockedPackage.pins().wraps());
@@ -61,10 +61,10 @@ public record CondaPinUpgrader(
   /// after an upgrade.
   public void reportHeldBack() {
     List<List<CondaPackage>> libraries =
-        scope.librariesBundledBy(lockedPackage).orElse(Set.of()).stream()
+        upgradeFilter.librariesBundledBy(lockedPackage).orElse(Set.of()).stream()
             .sorted()
             .flatMap(name -> ExceptionTranslator.tryParse(() -> ProjectName.of(name)).stream())
-            .map(name -> scope.packagesOf(name, lockedPackage))
+            .map(name -> upgradeFilter.packagesOf(name, lockedPackage))
             .distinct()
             .toList();
     if (!libraries.isEmpty()) {
@@ -78,7 +78,7 @@ public record CondaPinUpgrader(
   }
 
   private PinnedToolchain currentToolchain() {
-    return scope.sharedToolchain().with(lockedPackage.pins());
+    return upgradeFilter.sharedToolchain().with(lockedPackage.pins());
   }
 
   private static List<CondaPackage> flatten(List<List<CondaPackage>> libraries) {

@@ -151,8 +151,8 @@ public final class CondaPinValidator {
       CondaRequirementCollector collector,
       PinnedToolchain toolchain,
       CachePolicy cachePolicy) {
-    // Always allow `git` if the pins come from a wheel's `.build.json` file. Builds of local
-    // projects need git, and that file does not say whether the wheel came from a local project.
+    // Always allow `git` if the pins come from a build record or a recipe. Builds of local projects
+    // need git, and a build record does not say whether the wheel came from a local project.
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(

@@ -81,11 +81,11 @@ record CondaRequirementCollector(
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ false);
   }
 
-  /// Returns every native library that the package might need, including all those that its build
-  /// scripts mention.
+  /// Returns every native library that the package might need. The libraries in a build lock are
+  /// validated against this list.
   ///
-  /// The libraries in a build lock are validated against this list. The list is generous, so that a
-  /// build lock stays valid when conda-forge's metadata changes.
+  /// Libraries found in the source files count even if conda-forge already lists the package's
+  /// libraries. A build lock therefore stays valid when conda-forge's metadata changes.
   List<CondaRequirement> detectAllCandidates(Function<Release, List<String>> condaForgeLibraries) {
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ true);
   }
@@ -149,11 +149,11 @@ record CondaRequirementCollector(
             .flatMap(CondaRequirementCollector::applyLibraryMapping));
   }
 
-  /// Returns the conda packages for the native libraries that the project declares, without any
-  /// substitutions.
+  /// Returns the project's native libraries under the names that its `pyproject.toml` or
+  /// conda-forge gives them.
   ///
-  /// asaman normally replaces some of these packages with alternatives. Older versions did not, so
-  /// their build locks may pin the declared packages.
+  /// asaman normally substitutes some of them, such as `libjpeg-turbo` for `jpeg`. Build locks with
+  /// revision 1 of the build rules may still pin the original packages.
   List<CondaRequirement> detectUnmappedLibraries(
       Function<Release, List<String>> condaForgeLibraries) {
     return removeOverridden(

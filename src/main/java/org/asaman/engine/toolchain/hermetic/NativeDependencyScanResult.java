@@ -21,7 +21,8 @@ import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 
-/// The compiled languages and system libraries found by scanning a source tree.
+/// The compiled languages and system libraries found by scanning a source tree. Libraries that the
+/// tree itself contains are left out.
 ///
 /// Do not rename these fields: they are the JSON keys in the cache.
 ///

@@ -73,8 +73,8 @@ public final class NativeDependencyScanner {
   /// Reads `pyproject.build.toml`, which pins the project's build tools. Returns empty if the file
   /// is missing or invalid.
   ///
-  /// Throws instead if the invalid file was created with `--hermetic`. Such a file pins the
-  /// compilers, which are needed to verify native code strictly.
+  /// Throws instead if the file is too large, or is an invalid `--hermetic` lock. Without that
+  /// lock's pinned compilers, native code would pass verification more easily.
   public Optional<MultiTargetBuildLock> readProjectLock() {
     if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)

@@ -11,10 +11,10 @@ import tools.jackson.databind.JsonNode;
 
 /// Parses the JSON that asaman's `describe.py` script prints about a Python interpreter.
 record InterpreterInfoParser(
-    JsonNode info, ProgramRunner context, FileDependentResultCache fileCache) {
+    JsonNode info, ProgramRunner programRunner, FileDependentResultCache fileCache) {
 
   /// Validates and converts the JSON description of an interpreter. The JSON is untrusted, because
-  /// the interpreter may come from a container image.
+  /// the interpreter may come from the root file system given with `--root`.
   ///
   /// @throws IllegalArgumentException if the version is malformed, or a value would allow path
   ///   traversal
@@ -49,11 +49,11 @@ record InterpreterInfoParser(
         stringMap("variables"),
         markers(),
         computeFingerprint(),
-        context);
+        programRunner);
   }
 
   /// Returns `key=value` lines for every property of the interpreter that can affect a wheel's
-  /// bytes.
+  /// bytes. With `--root`, this includes the digest of the whole root file system.
   ///
   /// The kernel version and the install location are omitted. Paths in compiler flags are kept,
   /// because they can end up in extension modules as an rpath.
@@ -66,8 +66,8 @@ record InterpreterInfoParser(
     properties.put("platform", text("platform"));
     properties.put("cache_tag", text("cache_tag"));
     properties.put("build", text("build"));
-    if (!context.isHost()) {
-      properties.put("site", context.fingerprint());
+    if (!programRunner.isHost()) {
+      properties.put("site", programRunner.fingerprint());
     }
     properties.put("binary.sha256", sha256(path("binary")));
     for (Path library : paths("libraries")) {
@@ -80,10 +80,10 @@ record InterpreterInfoParser(
   }
 
   /// Returns the PEP 508 marker values. With `--root`, blanks `platform_release` and
-  /// `platform_version`, because they describe the host's kernel and not the image.
+  /// `platform_version`, because they describe the host's kernel and not the root file system.
   private SortedMap<String, String> markers() {
     SortedMap<String, String> markers = stringMap("markers");
-    if (!context.isHost()) {
+    if (!programRunner.isHost()) {
       markers.put("platform_release", "");
       markers.put("platform_version", "");
     }
@@ -91,7 +91,7 @@ record InterpreterInfoParser(
   }
 
   private String sha256(Path file) throws IOException {
-    return fileCache.digest(context.toHostPath(file)).hash();
+    return fileCache.digest(programRunner.toHostPath(file)).hash();
   }
 
   private String text(String name) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.ProgramRunner;
 
 /// Finds the folders that hold libpython, for interpreters that need `LD_LIBRARY_PATH` to start.
-record LibpythonFinder(ProgramRunner context) {
+record LibpythonFinder(ProgramRunner programRunner) {
 
   /// Returns the absolute folders in `LD_LIBRARY_PATH`. Relative ones are dropped, because they
   /// would load code from the working directory.
@@ -28,7 +28,7 @@ record LibpythonFinder(ProgramRunner context) {
     return new PythonLdLibraryPath(
         realPath(program).map(Path::getParent).stream()
             .flatMap(bin -> Stream.of("lib", "lib64").map(bin::resolveSibling))
-            .filter(folder -> Files.isDirectory(context.toHostPath(folder)))
+            .filter(folder -> Files.isDirectory(programRunner.toHostPath(folder)))
             .flatMap(folder -> realPath(folder).stream())
             .distinct()
             .toList());
@@ -49,12 +49,12 @@ record LibpythonFinder(ProgramRunner context) {
   /// `--root DIR`, treats `DIR` as `/`, like a chroot.
   private Optional<Path> realPath(Path path) {
     try {
-      Path hostPath = context.toHostPath(path).toRealPath();
+      Path hostPath = programRunner.toHostPath(path).toRealPath();
       Path root = Path.of("/");
       return Optional.of(
-          context.isHost()
+          programRunner.isHost()
               ? hostPath
-              : root.resolve(context.toHostPath(root).toRealPath().relativize(hostPath)));
+              : root.resolve(programRunner.toHostPath(root).toRealPath().relativize(hostPath)));
     } catch (IOException _) {
       return Optional.empty();
     }

@@ -2,10 +2,10 @@ package org.asaman.engine.toolchain.python;
 
 import java.nio.file.Path;
 
-/// The location of a Python installation.
+/// The location of a Python installation. Because of symlinks, its folder can have several paths.
 ///
-/// @param prefix the value of `sys.base_prefix` during builds
-/// @param configuredPrefix the `--prefix` that this Python was compiled with. It may be a symlink
-///   to the same folder
+/// @param prefix the value of `sys.base_prefix` during builds, which start the real binary
+/// @param configuredPrefix the `--prefix` that this Python was compiled with, or `sys.base_prefix`
+///   if the installation has moved since
 public record PythonInstallation(
     Path prefix, Path configuredPrefix, PythonLdLibraryPath libraryPath) {}

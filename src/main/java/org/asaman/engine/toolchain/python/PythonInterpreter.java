@@ -14,12 +14,12 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelTag;
 
-/// The properties of a Python interpreter, collected by running it once. If the interpreter is in a
-/// container image (`--root`), all paths are paths inside that image.
+/// The properties of a Python interpreter, collected by running it once. With `--root`, all paths
+/// are paths inside that root file system.
 ///
-/// @param executable the program to start, such as `.venv/bin/python`; never a pyenv shim or
-///   similar wrapper
-/// @param binary the executable's path with symlinks resolved
+/// @param executable the program to start, never a pyenv shim or similar wrapper. In a virtual
+///   environment this is its `bin/python`, which sees the packages installed there
+/// @param binary the real file behind `executable`; new virtual environments link to it
 /// @param prefix the value of `sys.prefix`
 /// @param sitePackages the path of `site-packages`, relative to a virtual environment's root
 /// @param cacheTag the tag in `.pyc` file names, such as `cpython-312`; empty if bytecode is not
@@ -44,7 +44,7 @@ public record PythonInterpreter(
     SortedMap<String, String> configVars,
     SortedMap<String, String> markers,
     String fingerprint,
-    ProgramRunner context) {
+    ProgramRunner programRunner) {
 
   /// Finds an interpreter on the host and runs it to collect its properties.
   ///
@@ -55,16 +55,17 @@ public record PythonInterpreter(
 
   /// Finds an interpreter and runs it to collect its properties.
   ///
-  /// @param context where to look: on the host, or in the file system given with `--root`
+  /// @param programRunner decides where to look: on the host, or in the file system given with
+  ///   `--root`
   /// @param fileCache avoids running and hashing an unchanged interpreter again
   public static PythonInterpreter probe(
       String pathOrName,
       Map<String, String> environment,
-      ProgramRunner context,
+      ProgramRunner programRunner,
       FileDependentResultCache fileCache) {
     String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
     return new PythonInterpreterInspector(
-            program, environment, context, PythonLdLibraryPath.NONE)
+            program, environment, programRunner, PythonLdLibraryPath.NONE)
         .run(fileCache);
   }
 
@@ -87,7 +88,7 @@ public record PythonInterpreter(
         configVars,
         newMarkers,
         fingerprint,
-        context);
+        programRunner);
   }
 
   public PythonBuildTarget target() {
@@ -104,12 +105,13 @@ public record PythonInterpreter(
     return installation.libraryPath();
   }
 
-  /// Returns the folders to add to `LD_LIBRARY_PATH` for a process outside the sandbox.
+  /// Returns the folders to add to `LD_LIBRARY_PATH` for a process that runs on the host's file
+  /// system.
   ///
-  /// The result is empty if this Python comes from a container image. Otherwise an untrusted image
-  /// could choose the libraries that the process loads.
+  /// The result is empty if this Python comes from `--root`, because an untrusted root file system
+  /// must not choose the libraries that a host process loads.
   public PythonLdLibraryPath hostLibraryPath() {
-    return context.isHost() ? libraryPath() : PythonLdLibraryPath.NONE;
+    return programRunner.isHost() ? libraryPath() : PythonLdLibraryPath.NONE;
   }
 
   /// Returns the interpreter's executable and installation folders. A sandbox must expose them at
@@ -150,7 +152,7 @@ public record PythonInterpreter(
   /// Returns one line per installed package, sorted, with its name, version and `RECORD` digest.
   public String listInstalledPackages(Map<String, String> environment) {
     return new PythonInterpreterInspector(
-            executable.toString(), environment, context, libraryPath())
+            executable.toString(), environment, programRunner, libraryPath())
         .listInstalledPackages();
   }
 

@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 record PythonInterpreterInspector(
     String pathOrName,
     Map<String, String> environment,
-    ProgramRunner context,
+    ProgramRunner programRunner,
     PythonLdLibraryPath libraryPath) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String HINT = "pass a Python 3.8 or newer with --python";
@@ -52,7 +52,7 @@ record PythonInterpreterInspector(
           ".config/mise/config.toml");
 
   PythonInterpreterInspector {
-    environment = context.environment(environment);
+    environment = programRunner.environment(environment);
   }
 
   PythonInterpreter run(FileDependentResultCache fileCache) {
@@ -61,7 +61,7 @@ record PythonInterpreterInspector(
         String.join(
             "\n",
             ClasspathResources.text("engine/python/describe.py"),
-            context.fingerprint(),
+            programRunner.fingerprint(),
             program.toString(),
             Path.of("").toAbsolutePath().toString(),
             environment.getOrDefault("PYENV_VERSION", ""),
@@ -75,7 +75,7 @@ record PythonInterpreterInspector(
                   return new FileDependentResultCache.ProgramOutput(
                       freshInfo.toString(), cacheDependencies(program, freshInfo));
                 }));
-    if (context.isHost()) {
+    if (programRunner.isHost()) {
       cacheDependencies(program, info)
           .orElseGet(() -> shimFiles(program, info))
           .forEach(FileAccessTracker::track);
@@ -87,7 +87,7 @@ record PythonInterpreterInspector(
           "is Python " + major + "." + minor + ", and 3.8 is the oldest that can be used");
     }
     try {
-      return new InterpreterInfoParser(info, context, fileCache).parse();
+      return new InterpreterInfoParser(info, programRunner, fileCache).parse();
     } catch (IOException e) {
       throw interpreterError("its files cannot be read (" + ProblemFormatter.describe(e) + ")");
     } catch (IllegalArgumentException e) {
@@ -101,7 +101,7 @@ record PythonInterpreterInspector(
   /// `LD_LIBRARY_PATH`. This is a last resort, because every build with this Python then gets the
   /// same `LD_LIBRARY_PATH`.
   private JsonNode describe(Path program) {
-    LibpythonFinder libraryFinder = new LibpythonFinder(context);
+    LibpythonFinder libraryFinder = new LibpythonFinder(programRunner);
     ChildProcess.ProcessResult result = runScript(program, "describe.py");
     if (result.exitCode() != 0) {
       // Python may have failed because it could not find libpython. Retry with the user's
@@ -147,9 +147,9 @@ record PythonInterpreterInspector(
   /// Returns the files to watch for changes, such as the Python binary and `pyvenv.cfg`. A change
   /// invalidates the cached information about the interpreter.
   ///
-  /// An empty result disables caching. This applies to a Python in a container image. It also
-  /// applies to a wrapper script other than a pyenv shim, because the script could start a
-  /// different Python next time.
+  /// An empty result disables caching. This applies to a Python from `--root`. It also applies to a
+  /// wrapper script other than a pyenv shim, because the script could start a different Python next
+  /// time.
   private Optional<List<Path>> cacheDependencies(Path program, JsonNode info) {
     Path binary = Path.of(info.path("binary").asString(""));
     Path folder = program.resolveSibling("");
@@ -168,7 +168,7 @@ record PythonInterpreterInspector(
     } else if (!isSameFile(program, binary)) {
       return Optional.empty();
     }
-    return context.isHost() ? Optional.of(files) : Optional.empty();
+    return programRunner.isHost() ? Optional.of(files) : Optional.empty();
   }
 
   /// Returns the files that determine which Python an asdf or mise shim starts. These are the shim,
@@ -202,7 +202,7 @@ record PythonInterpreterInspector(
     }
     if (pathOrName.contains("/") || pathOrName.contains(File.separator)) {
       Path path = Path.of(pathOrName).toAbsolutePath();
-      if (!Files.exists(context.toHostPath(path))) {
+      if (!Files.exists(programRunner.toHostPath(path))) {
         throw interpreterError("not found");
       }
       if (!isExecutable(path)) {
@@ -223,12 +223,12 @@ record PythonInterpreterInspector(
   }
 
   private boolean isExecutable(Path path) {
-    return ExecutableSearchPath.isExecutableFile(context.toHostPath(path));
+    return ExecutableSearchPath.isExecutableFile(programRunner.toHostPath(path));
   }
 
   private ChildProcess.ProcessResult runDescribeScript(
       Path program, PythonLdLibraryPath candidateLibraryPath) {
-    return new PythonInterpreterInspector(pathOrName, environment, context, candidateLibraryPath)
+    return new PythonInterpreterInspector(pathOrName, environment, programRunner, candidateLibraryPath)
         .runScript(program, "describe.py");
   }
 
@@ -239,7 +239,7 @@ record PythonInterpreterInspector(
     // multi-line argument.
     List<String> command = List.of(program.toString(), flags, "-");
     try {
-      return context.run(
+      return programRunner.run(
           new ChildProcess(
               command,
               minimalEnvironment(),
@@ -265,7 +265,8 @@ record PythonInterpreterInspector(
     return libraryPath.addTo(variables);
   }
 
-  /// Parses the last line of stdout as JSON. A shim or a `.pth` file may print other lines first.
+  /// Parses the last line of stdout as JSON. A wrapper such as a pyenv shim may print other lines
+  /// first.
   private JsonNode parseOutput(ChildProcess.ProcessResult result) {
     String line = lastLine(result.stdout());
     if (result.exitCode() == 0) {

@@ -84,7 +84,7 @@ final class RemoteOptionsTest {
             "ASAMAN_REMOTE_HEADER", "authorization=Bearer one=two\nx-more=3\n",
             "ASAMAN_REMOTE_JOBS", "5");
     Server server = one(FILE, environment).orElseThrow();
-    assertThat(server.connection().address()).hasToString("grpc://environment.example:2");
+    assertThat(server.connection().url()).hasToString("grpc://environment.example:2");
     assertThat(server.connection().headers())
         .containsExactly(Map.entry("authorization", "Bearer one=two"), Map.entry("x-more", "3"));
     assertThat(server.connection().platformProperties()).isEmpty();
@@ -93,7 +93,7 @@ final class RemoteOptionsTest {
     Server named =
         one(FILE, environment, "--remote", "grpc://[::1]:4", "--remote-header", "X-More=4")
             .orElseThrow();
-    assertThat(named.connection().address()).hasToString("grpc://[::1]:4");
+    assertThat(named.connection().url()).hasToString("grpc://[::1]:4");
     assertThat(named.connection().headers()).containsEntry("x-more", "4").hasSize(2);
     assertThat(named.executes()).isTrue();
   }

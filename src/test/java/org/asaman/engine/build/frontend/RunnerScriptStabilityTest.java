@@ -7,8 +7,10 @@ import org.asaman.formats.resource.ClasspathResources;
 import org.junit.jupiter.api.Test;
 
 /// Fails if `runner.py`, the script that calls the build backend, is edited. The script is an input
-/// of every build, so any change invalidates all cached builds and may change wheel hashes. Those
-/// hashes must stay the same across asaman releases.
+/// of every build, so any change invalidates all cached builds and may change wheel hashes.
+///
+/// Wheel hashes must stay the same across asaman releases. See also `CanonicalZipWriterTest`,
+/// `CanonicalWheelTest` and `examples/wheels.sha256`.
 class RunnerScriptStabilityTest {
   private static final String FAILURE_MESSAGE =
       "runner.py is an input of every build: with another one each package is built anew, and two"

@@ -39,17 +39,17 @@ final class LastRunCacheTest {
   void cacheRun() throws Exception {
     store = CacheStore.open(cache);
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
-    SharedBuildResources context = newContext();
-    LastRunCache runCache = new LastRunCache(context, List.of(), _ -> {});
+    SharedBuildResources resources = newResources();
+    LastRunCache runCache = new LastRunCache(resources, List.of(), _ -> {});
     FileAccessTracker.runWithChildThreads(() -> {
       ParallelTasks.runAll(() -> {
-        assertThat(context.environment().get("TOKEN")).isEqualTo(SECRET);
-        assertThat(context.environment().getOrDefault("UNSET", "")).isEmpty();
-        assertThat(ExecutableSearchPath.of(context.environment()).find("python3")).isEmpty();
+        assertThat(resources.environment().get("TOKEN")).isEqualTo(SECRET);
+        assertThat(resources.environment().getOrDefault("UNSET", "")).isEmpty();
+        assertThat(ExecutableSearchPath.of(resources.environment()).find("python3")).isEmpty();
         assertThat(ProjectDependencyFiles.glob(project, "*.lock")).isEmpty();
         assertThat(ProjectDependencyFiles.readText(project.resolve("settings"))).isEmpty();
         assertThat(ProjectRootFinder.ancestorsInRepository(project)).contains(project);
-        PipConfigReader _ = new PipConfigReader(Optional.empty(), context.environment());
+        PipConfigReader _ = new PipConfigReader(Optional.empty(), resources.environment());
       });
       runCache.watchReads();
       runCache.save("answer");
@@ -63,12 +63,12 @@ final class LastRunCacheTest {
     store.close();
   }
 
-  private SharedBuildResources newContext() {
+  private SharedBuildResources newResources() {
     return new SharedBuildResources("asaman", Path.of("uv"), store, variables);
   }
 
   private Optional<String> cachedResult() {
-    return new LastRunCache(newContext(), List.of(), _ -> {}).find(Optional::of);
+    return new LastRunCache(newResources(), List.of(), _ -> {}).find(Optional::of);
   }
 
   @ParameterizedTest

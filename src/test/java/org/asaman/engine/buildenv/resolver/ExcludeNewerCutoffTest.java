@@ -43,7 +43,7 @@ class ExcludeNewerCutoffTest {
         base.configVars(),
         markers,
         base.fingerprint(),
-        base.context());
+        base.programRunner());
   }
 
   @Test

@@ -55,11 +55,11 @@ final class BuildActionTest {
             Duration.ofSeconds(4));
     assertThat(action.digest())
         .hasToString("d7168c09585fe52a14802578f1841751358aa8e256d93a1172b057944fcb2f6f/147");
-    SandboxExecutionSettings properties =
+    SandboxExecutionSettings settings =
         SandboxExecutionSettings.DEFAULT.with("network", "").with("x", "true");
-    BuildAction actionWithProperties =
-        new BuildAction(SAMPLE_DIGEST, SAMPLE_DIGEST, "", properties, Duration.ofSeconds(4));
-    assertThat(actionWithProperties.digest())
+    BuildAction actionWithSettings =
+        new BuildAction(SAMPLE_DIGEST, SAMPLE_DIGEST, "", settings, Duration.ofSeconds(4));
+    assertThat(actionWithSettings.digest())
         .hasToString("32ee5dfa4cbce715e70a7a5af0e5d31d6525f82a192ef08eea12c6c4e54f0518/166");
   }
 }

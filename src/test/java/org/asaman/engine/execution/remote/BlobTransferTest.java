@@ -209,7 +209,8 @@ final class BlobTransferTest {
   }
 
   /// After a timeout, the client keeps resuming as long as each attempt receives at least 1 MB. The
-  /// fake server sends 2.2 MB per attempt, safely above that minimum.
+  /// fake server sends 2.2 MB per attempt, because another megabyte may be lost in transit when the
+  /// call ends.
   @Test
   void continuesSlowDownloadWhileItMakesProgress() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);

@@ -560,7 +560,7 @@ final class RemoteExecutionFailureTest {
           "GetCapabilities", code.toStatus().withDescription("'" + secret + "' is not good here"));
       RemoteConnectionOptions options =
           new RemoteConnectionOptions(
-              fixture.connectionOptions().address(),
+              fixture.connectionOptions().url(),
               new java.util.TreeMap<>(java.util.Map.of("authorization", secret)),
               java.util.Optional.empty(),
               java.util.Optional.empty(),

@@ -65,8 +65,8 @@ final class RemoteServerFixture implements AutoCloseable {
     fakeServer.work = _ -> wheelResult();
   }
 
-  /// Returns the server's response for a successful build, with the sample wheel in its output
-  /// folder.
+  /// Returns the result of a successful build. The sample wheel is listed inside an output folder,
+  /// as BuildBox servers report it.
   Reapi.ActionResult wheelResult() {
     return resultWithWheel(WHEEL_BYTES).build();
   }

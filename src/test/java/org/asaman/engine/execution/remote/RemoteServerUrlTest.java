@@ -18,9 +18,9 @@ final class RemoteServerUrlTest {
     "grpc://127.0.0.1:65535/, false, 127.0.0.1, 65535, ''"
   })
   void parsesValidUrl(String text, boolean tls, String host, int port, String instance) {
-    RemoteServerUrl address = RemoteServerUrl.parse(text);
-    assertThat(address).isEqualTo(new RemoteServerUrl(tls, host, port, instance));
-    assertThat(RemoteServerUrl.parse(address.toString())).isEqualTo(address);
+    RemoteServerUrl url = RemoteServerUrl.parse(text);
+    assertThat(url).isEqualTo(new RemoteServerUrl(tls, host, port, instance));
+    assertThat(RemoteServerUrl.parse(url.toString())).isEqualTo(url);
   }
 
   @ParameterizedTest

@@ -47,6 +47,7 @@ final class HostileBuildTest {
   }
 
   /// Returns the launch modes of the sandboxes that use mounts: bubblewrap and `unshare`.
+  /// [LandlockSandboxTest] covers file access under Landlock.
   static Stream<LaunchMode> launchModesWithMounts() {
     return launchModes().filter(mode -> mode.kind != SandboxKind.LANDLOCK);
   }
@@ -75,8 +76,8 @@ final class HostileBuildTest {
   void landlockKillsBuildThatExceedsDiskLimit(boolean asRoot, String unlinkCommand)
       throws Exception {
     limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
-    // The sandbox measures disk usage by the drop in free space. Other tests may free up space
-    // meanwhile, so write far more than the limit.
+    // The sandbox counts the build's files only after the whole disk's usage has grown by the
+    // limit. Other tests may free up space meanwhile, so write far more than the limit.
     String script =
         "exec 3> big; "
             + unlinkCommand

@@ -80,7 +80,7 @@ final class LandlockSandboxTest {
   }
 
   @Test
-  void usesRandomBuildDirectoryIfRequestedOneCannotBeCreated() throws Exception {
+  void usesRandomDirectoryForNonStandardBuildPath() throws Exception {
     try (HostBuildDirectory first =
             HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0");
         HostBuildDirectory second =

@@ -140,11 +140,11 @@ final class LocalActionExecutorTest {
 
   @Test
   void logOutputResetsIdleTimeout() throws Exception {
-    BuildTimeouts timeout = new BuildTimeouts(Duration.ofSeconds(4), Duration.ofMinutes(5));
+    BuildTimeouts timeouts = new BuildTimeouts(Duration.ofSeconds(4), Duration.ofMinutes(5));
     String script = "for step in $(seq 25); do echo $step; sleep 0.2; done; sleep 200";
 
     BuildActionResult result =
-        execute(SandboxKind.NONE, script, timeout, SandboxExecutionSettings.DEFAULT, "");
+        execute(SandboxKind.NONE, script, timeouts, SandboxExecutionSettings.DEFAULT, "");
 
     assertThat(result.exitCode()).isEqualTo(BuildActionExecutor.TIMED_OUT);
     assertThat(readText(result.log())).contains("25\n");
@@ -200,7 +200,7 @@ final class LocalActionExecutorTest {
 
   @Test
   void fakesHostnameCpuCountAndKernelUnderLandlock() throws Exception {
-    SandboxExecutionSettings properties =
+    SandboxExecutionSettings settings =
         SandboxExecutionSettings.DEFAULT
             .with(SandboxExecutionSettings.HOST_NAME, "elsewhere")
             .with(SandboxExecutionSettings.KERNEL, "2.6")
@@ -210,7 +210,7 @@ final class LocalActionExecutorTest {
               run(
                       SandboxKind.LANDLOCK,
                       "uname -n; nproc; getconf _NPROCESSORS_ONLN; uname -r | cut -c1-4; umask; echo ${CFLAGS-none}",
-                      properties.with(SandboxExecutionSettings.PROCESSORS, cpuCount))
+                      settings.with(SandboxExecutionSettings.PROCESSORS, cpuCount))
                   .lines())
           .containsExactly("elsewhere", cpuCount, cpuCount, "2.6.", "0022", "none");
     }
@@ -335,7 +335,7 @@ final class LocalActionExecutorTest {
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
   void sandboxCanFakeUserHostnameCpuCountAndKernelVersion(SandboxKind kind) throws Exception {
-    SandboxExecutionSettings properties =
+    SandboxExecutionSettings settings =
         SandboxExecutionSettings.DEFAULT
             .with(SandboxExecutionSettings.HOST_NAME, "elsewhere")
             .with(SandboxExecutionSettings.USER, "someone:4321")
@@ -349,7 +349,7 @@ final class LocalActionExecutorTest {
             uname -n; id -un; id -u; nproc; getconf _NPROCESSORS_ONLN; uname -r | cut -c1-4
             echo "/usr/bin/env: $(/usr/bin/env | sort | tr '\n' ' ')"
             """,
-            properties);
+            settings);
     String defaultEnvironment =
         run(kind, "echo \"/usr/bin/env: $(/usr/bin/env | sort | tr '\n' ' ')\"");
     assertThat(output.lines())
@@ -406,9 +406,9 @@ final class LocalActionExecutorTest {
     return SandboxExecutionSettings.DEFAULT.with(SandboxExecutionSettings.CLOCK, clock);
   }
 
-  private String run(SandboxKind kind, String script, SandboxExecutionSettings properties)
+  private String run(SandboxKind kind, String script, SandboxExecutionSettings settings)
       throws Exception {
-    BuildActionResult result = execute(kind, script, Duration.ofSeconds(60), properties, "");
+    BuildActionResult result = execute(kind, script, Duration.ofSeconds(60), settings, "");
     assertThat(result.exitCode()).as(readText(result.log())).isZero();
     return readText(result.log());
   }
@@ -428,17 +428,17 @@ final class LocalActionExecutorTest {
       SandboxKind kind,
       String script,
       Duration timeout,
-      SandboxExecutionSettings properties,
+      SandboxExecutionSettings settings,
       String stdin)
       throws Exception {
-    return execute(kind, script, BuildTimeouts.of(timeout), properties, stdin);
+    return execute(kind, script, BuildTimeouts.of(timeout), settings, stdin);
   }
 
   private BuildActionResult execute(
       SandboxKind kind,
       String script,
-      BuildTimeouts timeout,
-      SandboxExecutionSettings properties,
+      BuildTimeouts timeouts,
+      SandboxExecutionSettings settings,
       String stdin)
       throws Exception {
     Optional<Path> bwrap =
@@ -469,7 +469,7 @@ final class LocalActionExecutorTest {
             WORKING_DIRECTORY,
             List.of("out"));
     BuildAction action =
-        new BuildAction(store.put(command.toBytes()), tree.store(store), "", properties, timeout);
+        new BuildAction(store.put(command.toBytes()), tree.store(store), "", settings, timeouts);
     return createExecutor(kind, System.getenv()).execute(action, stdin);
   }
 

@@ -25,14 +25,14 @@ class RootfsProgramRunnerTest {
   @TempDir Path folder;
 
   private CacheStore store;
-  private RootfsProgramRunner context;
+  private RootfsProgramRunner runner;
   private Path sharedDirectory;
 
   @BeforeEach
-  void createContext() throws IOException {
+  void createRunner() throws IOException {
     store = CacheStore.open(folder.resolve("store"));
     Path rootfs = HostRoot.withoutPython(folder.resolve("root"));
-    context =
+    runner =
         RootfsProgramRunner.create(
             store,
             new RootfsDirectory(rootfs, Digest.ofUtf8("")),
@@ -51,7 +51,7 @@ class RootfsProgramRunnerTest {
 
   private ChildProcess.ProcessResult run(String script) throws IOException, TimeoutException {
     Map<String, String> environment =
-        Map.of("HERE", context.toGuestPath(sharedDirectory).toString());
+        Map.of("HERE", runner.toGuestPath(sharedDirectory).toString());
     ChildProcess process =
         new ChildProcess(
             List.of("sh", "-euc", "cd $HERE\n" + script),
@@ -59,7 +59,7 @@ class RootfsProgramRunnerTest {
             Path.of("/"),
             "input",
             Duration.ofMinutes(1));
-    return context.run(process, List.of(Mount.writable(sharedDirectory)));
+    return runner.run(process, List.of(Mount.writable(sharedDirectory)));
   }
 
   @Test

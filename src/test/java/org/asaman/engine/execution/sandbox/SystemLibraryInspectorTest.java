@@ -40,7 +40,7 @@ final class SystemLibraryInspectorTest {
         Description: a library
         """);
     writeFile("var/lib/dpkg/info/libold1.list", "/.\n/lib\n/lib/libold.so.1.2\n");
-    SystemLibraryInspector inspector = new SystemLibraryInspector(new FakeRootfsContext(rootfs));
+    SystemLibraryInspector inspector = new SystemLibraryInspector(new FakeRootfsRunner(rootfs));
     SystemPackage owner = new SystemPackage("deb", "small", "libold1", "2:1.2-3");
     assertThat(inspector.findOwner("/lib/libold.so.1.2")).contains(owner);
     assertThat(inspector.findOwner("/usr/lib/libold.so.1.2")).contains(owner);
@@ -50,7 +50,7 @@ final class SystemLibraryInspectorTest {
   }
 
   /// Runs the host's `dpkg-query` against the package database of the fake rootfs.
-  private record FakeRootfsContext(Path rootfs) implements ProgramRunner {
+  private record FakeRootfsRunner(Path rootfs) implements ProgramRunner {
     @Override
     public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> sharedPaths)
         throws IOException, TimeoutException {

@@ -94,14 +94,14 @@ class CaCertificatesTest {
   @Test
   void rejectsServersWhenNoCaCertificatesExist() throws Exception {
     Path emptyFolder = PathStyle.LINUX.newFolder();
-    ServerCertificateVerifier trustManager =
+    ServerCertificateVerifier verifier =
         new ServerCertificateVerifier(
             Optional.of(
                 CaCertificates.DEFAULT.createTrustManager(Map.of(), emptyFolder.getFileSystem())));
     X509Certificate[] chain = {parseCertificate(firstPem)};
 
     assertThatThrownBy(() ->
-            trustManager.checkServerTrusted(
+            verifier.checkServerTrusted(
                 chain,
                 "RSA",
                 javax.net.ssl.SSLContext.getDefault().createSSLEngine("127.0.0.1", 443)))

@@ -141,7 +141,7 @@ class CrateVendorerTest {
   ///
   /// In this test, project `a` downloads a malicious crate. The crate has a read-only folder, in an
   /// attempt to survive the cleanup of that cache. Project `b` then declares a path dependency on
-  /// that folder.
+  /// that folder. In the second case, a symlink hides that the path leaves the source tree.
   @ParameterizedTest
   @ValueSource(strings = {"locked = { path = 'CRATE' }", "inner = { path = '../link' }"})
   void rejectsPathDependencyPointingIntoCargoCache(String dependency) throws Exception {

@@ -199,7 +199,7 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void doesNotUseParentRepositoryTokenForSubmodule() throws Exception {
+  void sendsNoTokenToPrivateSubmodule() throws Exception {
     Map<String, String> pinnedCommits = new HashMap<>();
     StringBuilder gitmodules = new StringBuilder();
     for (String name : List.of("secret", "open")) {

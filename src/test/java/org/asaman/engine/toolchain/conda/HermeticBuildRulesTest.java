@@ -68,7 +68,7 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void version3AddsNativeLibrariesToPillowAndPyarrowBuilds() throws IOException {
+  void revision3AddsNativeLibrariesToPillowAndPyarrowBuilds() throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
         .contains("libavif", "zlib-ng");

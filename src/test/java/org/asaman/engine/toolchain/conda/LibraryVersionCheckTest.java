@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LibraryVersionCheckTest {
   @TempDir Path folder;
 
-  /// Each case combines the required conda package `libdb=2` with a second package. The first three
-  /// columns are the second package's name and version, its file and its dependency. The last
-  /// column is the expected error.
+  /// Each case combines a second conda package with the required `libdb=2`, which depends on
+  /// `libdb-core` 2. The first three columns are the second package's name and version, its file
+  /// and its dependency. The last column is the expected error.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

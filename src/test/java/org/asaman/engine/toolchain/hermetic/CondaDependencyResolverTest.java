@@ -402,14 +402,14 @@ final class CondaDependencyResolverTest {
   }
 
   private PackageIndexClient createIndex(CacheStore store, String options) throws IOException {
-    SharedBuildResources context =
+    SharedBuildResources resources =
         new SharedBuildResources("asaman", Needed.uv(), store, System.getenv());
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return PackageIndexClients.of(
-            new BuildPlanner(context, GroupAndExtraSelection.BUILD_DEFAULTS, _ -> {})
+            new BuildPlanner(resources, GroupAndExtraSelection.BUILD_DEFAULTS, _ -> {})
                 .planWithoutPackages(request),
-            context,
+            resources,
             _ -> {})
         .sdistIndex();
   }
