@@ -36,7 +36,8 @@ class SystemPathsTest {
                   "frontend.BuildEnvironmentVariables", "where a build sees its files: in the box"),
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
               Map.entry("toolchain.RootfsInfoReader", "files of a root"),
-              Map.entry("platform.DistroPackageLookup", "tells distributions apart, if it is there"),
+              Map.entry(
+                  "platform.DistroPackageLookup", "tells distributions apart, if it is there"),
               Map.entry("crates.CrateFetcher", "where Cargo sees its files: in the box"),
               Map.entry(
                   "http.CaCertificates", "the files of several systems, the first that is there"),
@@ -50,8 +51,11 @@ class SystemPathsTest {
               Map.entry(
                   "packagemanager.UvConfigFiles",
                   "where uv has its system settings, if they are there"),
-              Map.entry("process.ProcessHardResourceLimit", "tells the limits on Linux, if it is there"),
-              Map.entry("project.PathCanonicalizer", "where links differ for each process, if it is there"),
+              Map.entry(
+                  "process.ProcessHardResourceLimit", "tells the limits on Linux, if it is there"),
+              Map.entry(
+                  "project.PathCanonicalizer",
+                  "where links differ for each process, if it is there"),
               Map.entry("platform.LinuxTargetPlatform", "files of a root"),
               Map.entry("remote.RemoteWorkerProbe", "files of a worker"),
               Map.entry("plan.PythonDiscovery", "where a root has more of them"),

@@ -51,8 +51,7 @@ public final class Answers {
       try {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
           FileDependentResultCache files = FileDependentResultCache.backedBy(store);
-          var _ =
-              PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, files);
+          var _ = PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, files);
           PythonDiscoveryTestHelper.probeAll(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));

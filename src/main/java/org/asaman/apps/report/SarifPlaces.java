@@ -55,7 +55,9 @@ record SarifPlaces(Path root, Place project) {
 
   /// Leaves out the log that is being written, and the `.git` file of a work tree.
   private static List<Path> filesOf(Path folder) {
-    return ExceptionTranslator.tryRead(() -> DirectoryLister.list(folder)).orElse(List.of()).stream()
+    return ExceptionTranslator.tryRead(() -> DirectoryLister.list(folder))
+        .orElse(List.of())
+        .stream()
         .filter(file -> !file.toString().matches(".*\\.(sarif|git)"))
         .toList();
   }

@@ -194,7 +194,9 @@ public final class VerifySarif {
     lines.addAll(item.code());
     Advice.rebuildHint(group).ifPresent(lines::add);
     message(
-        result, "error", lines.stream().map(line -> DisplayTextSanitizer.truncate(line, WIDTH)).toList());
+        result,
+        "error",
+        lines.stream().map(line -> DisplayTextSanitizer.truncate(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location
         .putArray("logicalLocations")
@@ -231,7 +233,8 @@ public final class VerifySarif {
 
   /// In a SARIF message, brackets make links and braces make placeholders.
   private static void message(ObjectNode owner, String level, List<String> lines) {
-    String text = lines.stream().map(DisplayTextSanitizer::escape).collect(Collectors.joining("\n"));
+    String text =
+        lines.stream().map(DisplayTextSanitizer::escape).collect(Collectors.joining("\n"));
     owner
         .put("level", level)
         .putObject("message")

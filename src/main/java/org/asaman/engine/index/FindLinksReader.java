@@ -66,8 +66,8 @@ final class FindLinksReader {
         .get()
         .fetchPage(location)
         .map(IndexPageReader.Listing::files)
-        .orElseThrow(
-            () -> NetworkErrorClassifier.requestError(location, "not found", "correct --find-links"));
+        .orElseThrow(() ->
+            NetworkErrorClassifier.requestError(location, "not found", "correct --find-links"));
   }
 
   static List<DistributionFile> listFolder(Path folder) {

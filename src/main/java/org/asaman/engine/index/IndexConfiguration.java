@@ -18,8 +18,8 @@ import org.asaman.engine.index.http.HttpConnectionSettings;
 import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 
 /// The effective index and network settings: pip's configuration, overridden by the user's options.
@@ -128,7 +128,8 @@ public record IndexConfiguration(
         && (!indexSelector.describeRules().isEmpty()
             || indexes.stream().anyMatch(IndexUrl::flat)
             || indexSelector.configuredIndexes().stream()
-                .anyMatch(configuredIndex -> !configuredIndex.authPolicy().equals(IndexAuthPolicy.DEFAULT)));
+                .anyMatch(configuredIndex ->
+                    !configuredIndex.authPolicy().equals(IndexAuthPolicy.DEFAULT)));
   }
 
   /// Returns true if `uv auth login` has stored credentials for one of the indexes.

@@ -127,7 +127,8 @@ public final class IndexHttpClient {
         }
         if (Urls.isFile(url)
             || !NetworkErrorClassifier.isTransient(e)
-            || !backoff.awaitRetry(retries, configuration.retries(), NetworkErrorClassifier.retryAfter(e))) {
+            || !backoff.awaitRetry(
+                retries, configuration.retries(), NetworkErrorClassifier.retryAfter(e))) {
           throw new AsamanException(
               new Problem.IndexFailed(
                   Urls.redact(url),
@@ -323,10 +324,12 @@ public final class IndexHttpClient {
     try {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
-      throw NetworkErrorClassifier.requestError(from, "redirects to something that is not an address", "");
+      throw NetworkErrorClassifier.requestError(
+          from, "redirects to something that is not an address", "");
     }
     if (!Urls.isValidHttpUrl(to)) {
-      throw NetworkErrorClassifier.requestError(from, "redirects to something that is no web address", "");
+      throw NetworkErrorClassifier.requestError(
+          from, "redirects to something that is no web address", "");
     }
     if (!Urls.isLinkAllowed(from, to)) {
       throw NetworkErrorClassifier.requestError(from, "redirects to this machine", "");

@@ -205,7 +205,8 @@ public final class LockedDistributionVerifier {
   /// Returns true if a file on the index matches a locked file name. Wheel names must be identical.
   /// Sdists are compared only by project and version, because a lock file may spell an sdist's name
   /// differently.
-  private static boolean matchesName(DistributionFile file, Release release, String lockedFilename) {
+  private static boolean matchesName(
+      DistributionFile file, Release release, String lockedFilename) {
     return file.belongsTo(release)
         && (ArchiveFileExtensions.isWheel(lockedFilename)
             ? file.filename().equals(lockedFilename)

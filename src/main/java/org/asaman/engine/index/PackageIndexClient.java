@@ -20,15 +20,15 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
-import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
@@ -232,8 +232,7 @@ public final class PackageIndexClient {
   /// @param previousHeaders headers such as `If-None-Match`, saved from [#conditionalHeaders]
   public boolean isPageUnchanged(ProjectName name, Map<String, String> previousHeaders) {
     Optional<IndexUrl> soleIndex =
-        findSoleIndex(name)
-            .filter(_ -> !previousHeaders.isEmpty() && !pageCache.containsKey(name));
+        findSoleIndex(name).filter(_ -> !previousHeaders.isEmpty() && !pageCache.containsKey(name));
     if (soleIndex.isEmpty()) {
       return false;
     }
@@ -243,8 +242,8 @@ public final class PackageIndexClient {
     }
     pageCache.putIfAbsent(
         name,
-        new Lazy<>(() ->
-            page.map(listing -> saveHeadersAndCreatePage(soleIndex.get(), name, listing))));
+        new Lazy<>(
+            () -> page.map(listing -> saveHeadersAndCreatePage(soleIndex.get(), name, listing))));
     return false;
   }
 
@@ -587,8 +586,7 @@ public final class PackageIndexClient {
         .ifPresent(firstPage ->
             files.addAll(
                 laterIndexFiles
-                    .computeIfAbsent(
-                        name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstPage)))
+                    .computeIfAbsent(name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstPage)))
                     .get()));
     return files;
   }

@@ -14,8 +14,8 @@ import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
@@ -68,8 +68,8 @@ public final class PipConfiguration {
   private static Optional<PythonInterpreter> findPython(
       String python, Map<String, String> environment, FileDependentResultCache fileCache) {
     // Tolerate a missing Python. The per-user and system-wide `pip.conf` can be read without it.
-    return ExceptionTranslator.tryGet(() ->
-        PythonInterpreter.probe(python, environment, ProgramRunner.HOST, fileCache));
+    return ExceptionTranslator.tryGet(
+        () -> PythonInterpreter.probe(python, environment, ProgramRunner.HOST, fileCache));
   }
 
   private static Path pipDirectory(PythonInterpreter python) {
@@ -95,10 +95,14 @@ public final class PipConfiguration {
               ? List.of(ConfiguredPackageIndex.FALLBACK)
               : options.configuredIndexes()) {
         if (configuredIndex.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
-          defaultIndexes(options, publicIndex).forEach(index -> configuredIndexes.add(configuredIndex.withUrl(index)));
+          defaultIndexes(options, publicIndex)
+              .forEach(index -> configuredIndexes.add(configuredIndex.withUrl(index)));
         } else if (configuredIndex.role() == ConfiguredPackageIndex.Role.MAIN
             && options.index().isPresent()) {
-          configuredIndexes.add(configuredIndex.credentialsOnly().withPinnedPackages(configuredIndex.pinnedPackages()));
+          configuredIndexes.add(
+              configuredIndex
+                  .credentialsOnly()
+                  .withPinnedPackages(configuredIndex.pinnedPackages()));
         } else {
           configuredIndexes.add(configuredIndex);
         }
@@ -120,7 +124,8 @@ public final class PipConfiguration {
 
   /// Returns the indexes for packages that would normally come from PyPI: `--index-url` if given,
   /// or else pip's main and extra indexes.
-  private List<IndexUrl> defaultIndexes(PackageIndexOptions options, Supplier<IndexUrl> publicIndex) {
+  private List<IndexUrl> defaultIndexes(
+      PackageIndexOptions options, Supplier<IndexUrl> publicIndex) {
     return options
         .index()
         .map(List::of)

@@ -20,9 +20,9 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -76,7 +76,8 @@ public final class OfflineBundleDownloader {
     List<PackageBuildPlan> requestedPackages = plan.packages();
     List<WheelDownloadPlan> publishedWheels = plan.publishedWheels();
     BuildSettings settings = plan.request().settings();
-    PinnedVersionsOrigin.Locked lockedPins = requestedPackages.getFirst().lockedPins().orElseThrow();
+    PinnedVersionsOrigin.Locked lockedPins =
+        requestedPackages.getFirst().lockedPins().orElseThrow();
 
     List<PackageBuildPlan> packages = new ArrayList<>(requestedPackages);
     Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
@@ -131,7 +132,9 @@ public final class OfflineBundleDownloader {
                 .condaFiles(pins)
                 .forEach((digest, name) -> add("toolchain", name, digest)));
     if (plan.system().bundlesLibraries()) {
-      auditwheelDownloader.fetchWheels().forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
+      auditwheelDownloader
+          .fetchWheels()
+          .forEach(wheel -> add("wheels", wheel.fileName(), wheel.digest()));
     }
   }
 

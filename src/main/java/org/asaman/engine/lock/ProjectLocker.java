@@ -19,8 +19,8 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.BuildLockStalenessReport;
+import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -115,8 +115,11 @@ public record ProjectLocker(
     // A change of compilers alone does not invalidate the pinned build tools, except with
     // --hermetic.
     if (!lock.isValidWithToolchain(target.toolchain())
-        || BuildLockStalenessReport.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
-            .anyMatch(difference -> difference.reason() != BuildLockStalenessReport.Reason.TOOLCHAIN)) {
+        || BuildLockStalenessReport.of(plan, target.python(), sdistBuilder.settings())
+            .differences()
+            .stream()
+            .anyMatch(
+                difference -> difference.reason() != BuildLockStalenessReport.Reason.TOOLCHAIN)) {
       return false;
     }
     try {
@@ -130,7 +133,8 @@ public record ProjectLocker(
     }
   }
 
-  private BackendRequirements queryBackend(LocalProjectSdist projectSdist) throws InterruptedException {
+  private BackendRequirements queryBackend(LocalProjectSdist projectSdist)
+      throws InterruptedException {
     SourcePackage sdist = sdistBuilder.sourcePreparer().prepare(projectSdist.wheelPlan());
     BuildFrontend.Attempt wheelAttempt =
         frontend.queryRequirements(

@@ -124,8 +124,8 @@ public record BuildLockStalenessReport(
       report.compareConfiguredToolchain(input.config());
     }
     report.compareRequirements(input, request.packages(), python.target());
-    report.entries.forEach((line, entry) ->
-        report.compareEntry(entry, Optional.of(line), input, request.settings()));
+    report.entries.forEach(
+        (line, entry) -> report.compareEntry(entry, Optional.of(line), input, request.settings()));
     report.lock.packages().values().stream()
         .filter(entry -> !entry.requested())
         .forEach(tool -> report.compareEntry(tool, Optional.empty(), input, request.settings()));
@@ -182,7 +182,8 @@ public record BuildLockStalenessReport(
   private static BuildLockStalenessReport comparePythonAndToolchain(
       BuildLock lock, LockedInterpreter python, BuildSettings settings) {
     BuildLockStalenessReport report =
-        new BuildLockStalenessReport(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+        new BuildLockStalenessReport(
+            lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     if (!lock.isFor(python)) {
       report.addDifference(
           Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
@@ -355,7 +356,8 @@ public record BuildLockStalenessReport(
 
   /// Returns true if a build tool's source has changed since locking. For example, the tool came
   /// from the index, but the project now takes it from a local folder.
-  private boolean hasSourceChanged(LockedBuildRequirement tool, PackageManagerBuildConfig installer) {
+  private boolean hasSourceChanged(
+      LockedBuildRequirement tool, PackageManagerBuildConfig installer) {
     ProjectName name = tool.release().name();
     PackageManagerBuildConfig.NonIndexSource location = installer.nonIndexSources().get(name);
     if (location == null || location.folder().isPresent()) {

@@ -22,8 +22,8 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -54,9 +54,7 @@ public record BuildPlanner(
     TargetSystemFactory systemFactory,
     ProgressListener listener) {
   public BuildPlanner(
-      SharedBuildResources resources,
-      GroupAndExtraSelection selection,
-      ProgressListener listener) {
+      SharedBuildResources resources, GroupAndExtraSelection selection, ProgressListener listener) {
     this(
         resources,
         new ParsedProjectFileCache(resources.environment(), selection),

@@ -33,7 +33,10 @@ record LocalProjectBuildPlanner(
   }
 
   private LocalProjectBuildPlan plan(
-      Path folder, PackageManagerBuildConfig installer, Optional<String> lockRequiredBy, boolean strict) {
+      Path folder,
+      PackageManagerBuildConfig installer,
+      Optional<String> lockRequiredBy,
+      boolean strict) {
     BuildSettings settings = buildPlan.request().settings();
     PythonInterpreter python = buildPlan.python();
     ParsedProjectFileCache.LazyLock lockFile = inputFiles.lockOfProject(folder);

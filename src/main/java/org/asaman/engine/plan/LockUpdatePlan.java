@@ -113,7 +113,8 @@ public record LockUpdatePlan(
                 ? Optional.<MultiTargetBuildLock>empty()
                 : lockFile.contentForUpdate().get())
             .map(lock ->
-                BuildLockStalenessReport.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
+                BuildLockStalenessReport.of(
+                    lock, LockedInterpreter.of(plan.python()), input, plan.request()));
     Optional<BuildLock> oldLock = staleness.map(BuildLockStalenessReport::lock);
     Optional<BuildLockStalenessReport> stalenessIfReusable =
         staleness.filter(report ->
@@ -153,13 +154,12 @@ public record LockUpdatePlan(
                 line,
                 isUpgraded
                     ? Optional.empty()
-                    : stalenessIfReusable.map(
-                        report -> report.publishedWheels().get(line)),
+                    : stalenessIfReusable.map(report -> report.publishedWheels().get(line)),
                 Optional.of(lockFile.file())));
       } else {
         Optional<PinnedVersionsOrigin.Locked> pins =
-            oldEntry.map(
-                entry -> new PinnedVersionsOrigin.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
+            oldEntry.map(entry ->
+                new PinnedVersionsOrigin.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
         List<PackageBuildPlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
         plans.add(PackageBuildPlan.of(line, config, pins, input.installer()));
       }

@@ -16,7 +16,9 @@ import org.asaman.formats.requirements.RequirementLine;
 /// Describes one package to build: where to get its sdist, and where the versions of its build
 /// tools come from.
 public record PackageBuildPlan(
-    SdistFetchRequest sdistRequest, PinnedVersionsOrigin pins, PackageManagerBuildConfig installer) {
+    SdistFetchRequest sdistRequest,
+    PinnedVersionsOrigin pins,
+    PackageManagerBuildConfig installer) {
   public PackageBuildPlan(
       SdistFetchRequest sdistRequest,
       Optional<PinnedVersionsOrigin.Locked> lockedPins,
@@ -69,7 +71,8 @@ public record PackageBuildPlan(
     return switch (pins) {
       case PinnedVersionsOrigin.Locked lockedPins -> lockedPins.entry().installer();
       case PinnedVersionsOrigin.Project project -> project.plan().installerSettings();
-      case PinnedVersionsOrigin.None _, PinnedVersionsOrigin.Recorded _ -> installer.forPackage(name);
+      case PinnedVersionsOrigin.None _, PinnedVersionsOrigin.Recorded _ ->
+          installer.forPackage(name);
     };
   }
 }

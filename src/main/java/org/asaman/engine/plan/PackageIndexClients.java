@@ -53,7 +53,8 @@ public record PackageIndexClients(
               index,
               index,
               configuration,
-              UvRunner.of(resources.uv(), resources.store(), configuration, resources.environment()));
+              UvRunner.of(
+                  resources.uv(), resources.store(), configuration, resources.environment()));
         };
     PackageIndexOptions toolIndexOptions =
         plan.request().index().forBuildRequirements(plan.indexOptions());

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -113,6 +113,7 @@ public record PackageSourceFilter(Path outputFolder, List<RequirementLine> lines
   /// counts as inside. So does a symlink in the folder that points elsewhere.
   public boolean contains(Path path) {
     return Stream.iterate(path.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
-        .anyMatch(ancestor -> PathCanonicalizer.of(ancestor).startsWith(PathCanonicalizer.of(outputFolder)));
+        .anyMatch(ancestor ->
+            PathCanonicalizer.of(ancestor).startsWith(PathCanonicalizer.of(outputFolder)));
   }
 }

@@ -20,8 +20,8 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockHeader;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -235,7 +235,8 @@ public final class ParsedProjectFileCache {
                 : new InstallerConfigReader(path, lines, environment, markers)
                     .read(config, file.optionLines(), input.nonIndexPackages());
         inputs.add(
-            new RequirementsForInterpreter(path, file, lines, config, input.omissions(), installer));
+            new RequirementsForInterpreter(
+                path, file, lines, config, input.omissions(), installer));
       } catch (AsamanException e) {
         problems.add(e.problem());
       }

@@ -171,7 +171,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   /// The home folder and its parents are never returned, because users install their own Pythons
   /// there.
   private Stream<Path> findCheckouts() {
-    Path home = PathCanonicalizer.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
+    Path home =
+        PathCanonicalizer.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
         .filter(folder ->

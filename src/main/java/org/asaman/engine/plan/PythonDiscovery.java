@@ -64,9 +64,7 @@ record PythonDiscovery(
     return PythonInterpreter.probe(
         python,
         environment,
-        rootfs
-            .<ProgramRunner>map(runner -> runner)
-            .orElse(ProgramRunner.HOST),
+        rootfs.<ProgramRunner>map(runner -> runner).orElse(ProgramRunner.HOST),
         fileCache);
   }
 

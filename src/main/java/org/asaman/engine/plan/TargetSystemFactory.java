@@ -142,7 +142,8 @@ public final class TargetSystemFactory {
     PinnedToolchain toolchain = toolchainRequest.resolve(condaProvider(plan), cachePolicy);
     Supplier<TargetSystem> systemSupplier =
         () ->
-            plan.system().withToolchain(toolchain, condaProvider(plan), resources, request.sandbox());
+            plan.system()
+                .withToolchain(toolchain, condaProvider(plan), resources, request.sandbox());
     return isHermetic ? hermeticSystems.get(toolchain, systemSupplier::get) : systemSupplier.get();
   }
 

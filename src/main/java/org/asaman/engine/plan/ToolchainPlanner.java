@@ -31,7 +31,9 @@ import org.asaman.formats.problem.AsamanException;
 /// Chooses which compiler and Python versions to get from conda-forge. Uses the versions pinned in
 /// asaman's lock files, and falls back to the command-line options. This class downloads nothing.
 record ToolchainPlanner(
-    BuildRequest request, List<ParsedProjectFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
+    BuildRequest request,
+    List<ParsedProjectFileCache.LazyLock> locks,
+    PythonDiscovery pythonDiscovery) {
   /// The oldest Python that `--hermetic` supports. Tools such as auditwheel do not run on older
   /// versions.
   private static final String MIN_PYTHON = "3.10";

@@ -36,10 +36,10 @@ import org.asaman.engine.build.scheduler.BuildRunner;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.build.wheel.BuildRecordFactory;
+import org.asaman.engine.build.wheel.BuildToolAgeCheck;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
-import org.asaman.engine.build.wheel.BuildToolAgeCheck;
 import org.asaman.engine.build.wheel.GitDependencyArchiver;
 import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
@@ -225,7 +225,8 @@ final class BuildComponentFactory {
     AuditwheelRunner auditwheelRunner =
         new AuditwheelRunner(store, system, actionFactory, actionRunner, settings.timeout());
     WheelRepairer repairer =
-        new WheelRepairer(system, newAuditwheelDownloader(), environmentFactory, auditwheelRunner, listener);
+        new WheelRepairer(
+            system, newAuditwheelDownloader(), environmentFactory, auditwheelRunner, listener);
     wheelBuilder =
         new WheelBuilder(
             resources,
@@ -257,7 +258,8 @@ final class BuildComponentFactory {
     }
 
     @Override
-    public BuiltWheel build(Path folder, PackageManagerBuildConfig installer) throws InterruptedException {
+    public BuiltWheel build(Path folder, PackageManagerBuildConfig installer)
+        throws InterruptedException {
       return wheelBuilder.requireUsableAsTool(
           newProjectSdistBuilder().buildToolWheel(folder, installer));
     }
@@ -299,7 +301,8 @@ final class BuildComponentFactory {
 
   /// Builds the plan's packages and the wheels of the given projects, with at most `jobs`
   /// concurrent builds.
-  <T> List<T> buildAll(List<LocalProjectSdist> projects, int jobs, BuildCompletionCallback<T> callback)
+  <T> List<T> buildAll(
+      List<LocalProjectSdist> projects, int jobs, BuildCompletionCallback<T> callback)
       throws InterruptedException {
     List<PackageBuildPlan> packages =
         Stream.concat(plan.packages().stream(), projects.stream().map(LocalProjectSdist::wheelPlan))
@@ -331,7 +334,9 @@ final class BuildComponentFactory {
             buildAll(
                 projects,
                 jobs,
-                verifier.callbackFactory().apply(newReproducibilityTestRebuilder(projects, CachePolicy.USE))));
+                verifier
+                    .callbackFactory()
+                    .apply(newReproducibilityTestRebuilder(projects, CachePolicy.USE))));
       }
       case SingleTargetBuildPlan.ToOutput destination -> {
         projects = destination.projectSdists();
@@ -342,8 +347,7 @@ final class BuildComponentFactory {
       case SingleTargetBuildPlan.ToLoadTest loadTest -> {
         return new LockAndBuildResult(
             Optional.empty(),
-            newCacheWheelWriter(loadTest.existingWheels())
-                .loadTestShared(loadTest.sharedWheels()));
+            newCacheWheelWriter(loadTest.existingWheels()).loadTestShared(loadTest.sharedWheels()));
       }
     }
     return target.lock().isPresent()
@@ -362,7 +366,9 @@ final class BuildComponentFactory {
         newWheelWriter(
             store.createTempFolder("wheels"), new ReusableWheelRegistry(), /* locked= */ true);
     existingWheels.forEach((release, wheel) ->
-        wheelWriter.completedWheels().add(release, FileDependentResultCache.put(PathCanonicalizer.of(wheel), store)));
+        wheelWriter
+            .completedWheels()
+            .add(release, FileDependentResultCache.put(PathCanonicalizer.of(wheel), store)));
     return wheelWriter;
   }
 
@@ -395,7 +401,8 @@ final class BuildComponentFactory {
         listener);
   }
 
-  ReproducibilityTestRebuilder newReproducibilityTestRebuilder(List<LocalProjectSdist> projects, CachePolicy cachePolicy) {
+  ReproducibilityTestRebuilder newReproducibilityTestRebuilder(
+      List<LocalProjectSdist> projects, CachePolicy cachePolicy) {
     return new ReproducibilityTestRebuilder(
         store,
         system,

@@ -35,14 +35,14 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.RequirementsForInterpreter;
-import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.WheelDownloadPlan;
@@ -131,7 +131,8 @@ public final class BuildService implements AutoCloseable {
     CachePolicy cachePolicy =
         target.lock().map(LockUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
     try (RemoteBuildConnections connections =
-        RemoteBuildConnections.open(server.stream().toList(), CachePolicy.USE, resources, listener)) {
+        RemoteBuildConnections.open(
+            server.stream().toList(), CachePolicy.USE, resources, listener)) {
       LockAndBuildResult result =
           new BuildComponentFactory(
                   resources,
@@ -292,7 +293,8 @@ public final class BuildService implements AutoCloseable {
               resources, plan, connections.firstClient().filter(_ -> servers.size() > 1), listener);
       BuildCompletionCallback<T> callback =
           callbackFactory.apply(
-              components.newReproducibilityTestRebuilder(sdists, cachePolicy), connections.clients());
+              components.newReproducibilityTestRebuilder(sdists, cachePolicy),
+              connections.clients());
       int jobs = request.settings().jobs();
       if (!writeOutput) {
         return components.buildAll(sdists, jobs, callback);
@@ -339,7 +341,8 @@ public final class BuildService implements AutoCloseable {
     return components.buildAll(
         buildSdists(plan, List.of(), listener),
         request.settings().jobs(),
-        callbackFactory.apply(components.newReproducibilityTestRebuilder(List.of(), CachePolicy.USE)));
+        callbackFactory.apply(
+            components.newReproducibilityTestRebuilder(List.of(), CachePolicy.USE)));
   }
 
   /// The result of `asaman lock`: the new build lock, and how it differs from the previous one.
@@ -515,7 +518,8 @@ public final class BuildService implements AutoCloseable {
 
   /// Creates a planner that reuses already parsed input files.
   public BuildPlanner newPlanner(ParsedProjectFileCache files, ProgressListener listener) {
-    return new BuildPlanner(resources, files, new TargetSystemFactory(resources, listener), listener);
+    return new BuildPlanner(
+        resources, files, new TargetSystemFactory(resources, listener), listener);
   }
 
   private BuildComponentFactory newLocalComponents(BuildPlan plan, ProgressListener listener) {

@@ -49,7 +49,8 @@ public record SingleTargetBuildPlan(
   /// Passes each built wheel to a callback that verifies it, for example by rebuilding it. No
   /// remote build server is used.
   public record ToVerifier(
-      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<PackageBuildOutcome>> callbackFactory)
+      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<PackageBuildOutcome>>
+          callbackFactory)
       implements Destination {}
 
   /// Returns a plan that updates the build lock for all packages, and also builds wheels for the

@@ -18,9 +18,9 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaDependencyResolver;
+import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
-import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
@@ -102,7 +102,8 @@ final class HermeticTargetSystem implements TargetSystem {
       SourcePackage source,
       ProgressListener listener) {
     return Optional.of(
-        new CondaPinUpgrader(store, conda, python.markers(), upgradeFilter, entry, source, listener));
+        new CondaPinUpgrader(
+            store, conda, python.markers(), upgradeFilter, entry, source, listener));
   }
 
   @Override

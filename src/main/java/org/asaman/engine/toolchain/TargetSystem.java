@@ -30,9 +30,9 @@ import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
-import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -245,9 +245,7 @@ public sealed interface TargetSystem
   /// @param pins selects the additional conda packages to install in that file system
   default SystemLibraryInspector libraryInspector(PackagePins pins) {
     return new SystemLibraryInspector(
-        rootfs(pins)
-            .<ProgramRunner>map(rootfs -> rootfs)
-            .orElse(ProgramRunner.HOST));
+        rootfs(pins).<ProgramRunner>map(rootfs -> rootfs).orElse(ProgramRunner.HOST));
   }
 
   /// Returns the digest, OS name and compiler packages of the container image, to document where a

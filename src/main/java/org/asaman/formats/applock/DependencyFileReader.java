@@ -40,7 +40,9 @@ public record DependencyFileReader(
   /// @param nonIndexPackages all packages that come from git, a URL or a path, including skipped
   ///   ones
   public record SelectionResult(
-      RequirementsFile file, SkippedDependencyReport omissions, Set<ProjectName> nonIndexPackages) {}
+      RequirementsFile file,
+      SkippedDependencyReport omissions,
+      Set<ProjectName> nonIndexPackages) {}
 
   /// A dependency file before any groups or extras are selected. Exactly one of `lock` and
   /// `requirements` is present.
@@ -163,11 +165,13 @@ public record DependencyFileReader(
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
     if (!problems.isEmpty() || (selector.isEmpty() && !selection.forInstall())) {
-      return new SelectionResult(selectedRequirements, SkippedDependencyReport.NONE, nonIndexPackages);
+      return new SelectionResult(
+          selectedRequirements, SkippedDependencyReport.NONE, nonIndexPackages);
     }
     return new SelectionResult(
         selectedRequirements,
-        selector.map(packageSelector -> packageSelector.findOmissions(selection, selectedRequirements))
+        selector
+            .map(packageSelector -> packageSelector.findOmissions(selection, selectedRequirements))
             .orElseGet(() ->
                 SkippedDependencyReport.ofMarkers(
                     selectedRequirements.lines().stream()

@@ -37,8 +37,7 @@ final class LegacyLockFileResolver {
       BiFunction<TomlTableReader, String, List<DependencyEdge>> edges,
       Map<String, String> markers) {
     DependencyWalkResult findReachable(List<DependencyEdge> roots) {
-      LegacyLockFileResolver resolver =
-          new LegacyLockFileResolver(this, VersionStrategy.HIGHEST);
+      LegacyLockFileResolver resolver = new LegacyLockFileResolver(this, VersionStrategy.HIGHEST);
       DependencyWalkResult reachable = resolver.walk(roots);
       return resolver.needsBacktracking
           ? new LegacyLockFileResolver(this, VersionStrategy.ALL).walk(roots)

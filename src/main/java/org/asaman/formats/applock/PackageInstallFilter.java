@@ -74,7 +74,8 @@ public record PackageInstallFilter(
         findEnclosingMember(memberFolders, PathCanonicalizer.of(workingFolder));
     boolean atRoot =
         currentMember.equals(
-            findEnclosingMember(memberFolders, PathCanonicalizer.of(input.file().resolveSibling(""))));
+            findEnclosingMember(
+                memberFolders, PathCanonicalizer.of(input.file().resolveSibling(""))));
     if (!members.isEmpty() || (atRoot && !input.hasConflictingMembers())) {
       return this;
     }
@@ -123,7 +124,8 @@ public record PackageInstallFilter(
     return members.isEmpty()
         ? workspaceProject
             .folder()
-            .filter(folder -> PathCanonicalizer.of(folder.path()).equals(PathCanonicalizer.of(root)))
+            .filter(
+                folder -> PathCanonicalizer.of(folder.path()).equals(PathCanonicalizer.of(root)))
             .isPresent()
         : workspaceProject.name().map(Set::of).equals(Optional.of(members));
   }
@@ -133,7 +135,8 @@ public record PackageInstallFilter(
       DependencyFileReader.ParsedFile input, Map<String, String> markers) {
     UvLock lock = asUvLock(input).orElseThrow();
     Optional<ProjectName> rootMember =
-        findEnclosingMember(lock.memberFolders(), PathCanonicalizer.of(input.file().resolveSibling("")));
+        findEnclosingMember(
+            lock.memberFolders(), PathCanonicalizer.of(input.file().resolveSibling("")));
     Set<String> groups = Set.copyOf(defaultGroups(input));
     return of(
             /* noDev= */ false,

@@ -62,7 +62,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                   && entry
                       .parseOptional("marker", Marker::parse)
                       .map(marker ->
-                          TomlLockEntryParser.evaluateMarker(entry, marker, markers.get(), Map.of()))
+                          TomlLockEntryParser.evaluateMarker(
+                              entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.readMode()))
@@ -98,7 +99,9 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         entry ->
             Optional.of(
                 toRequirement(
-                    entry, entry.parseOptional("marker", Marker::parse), LockFileReadMode.INSTALL)));
+                    entry,
+                    entry.parseOptional("marker", Marker::parse),
+                    LockFileReadMode.INSTALL)));
   }
 
   @Override

@@ -75,7 +75,9 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
         entry ->
             Optional.of(
                 toRequirement(
-                    entry, entry.parseOptional("marker", Marker::parse), LockFileReadMode.INSTALL)));
+                    entry,
+                    entry.parseOptional("marker", Marker::parse),
+                    LockFileReadMode.INSTALL)));
   }
 
   @Override

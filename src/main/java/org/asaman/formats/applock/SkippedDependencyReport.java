@@ -26,7 +26,8 @@ public record SkippedDependencyReport(
   public static final SkippedDependencyReport NONE = ofMarkers(List.of());
 
   static SkippedDependencyReport ofMarkers(List<String> packages) {
-    return new SkippedDependencyReport(List.of(), List.of(), List.of(), List.of(), packages, List.of());
+    return new SkippedDependencyReport(
+        List.of(), List.of(), List.of(), List.of(), packages, List.of());
   }
 
   /// Returns true if the package was left out because its group or extra was not selected.

@@ -114,7 +114,8 @@ record UvLock(
     memberEntries()
         .forEach(member ->
             folders.put(
-                member.parseRequired("name", ProjectName::of), PathCanonicalizer.of(memberFolder(member))));
+                member.parseRequired("name", ProjectName::of),
+                PathCanonicalizer.of(memberFolder(member))));
     return folders;
   }
 
@@ -225,7 +226,8 @@ record UvLock(
         new CacheKey(entry, readMode), _ -> parseRequirement(entry, readMode));
   }
 
-  private static RequirementLine parseRequirement(TomlTableReader entry, LockFileReadMode readMode) {
+  private static RequirementLine parseRequirement(
+      TomlTableReader entry, LockFileReadMode readMode) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
     // A dependency in a local folder has no published wheel or sdist, so treat it like a workspace

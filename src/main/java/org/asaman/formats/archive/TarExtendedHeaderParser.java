@@ -41,8 +41,7 @@ final class TarExtendedHeaderParser {
 
   /// Adds an extended header of type `L` (GNU long name), `K` (GNU long link target) or `x` (PAX).
   void add(char type, byte[] content) {
-    rules.rejectIf(
-        !seenTypes.add(type), "", "has two extended headers of one kind for one member");
+    rules.rejectIf(!seenTypes.add(type), "", "has two extended headers of one kind for one member");
     Map<String, String> records =
         switch (type) {
           case 'L' -> Map.of("path", parseLongName(content));
@@ -142,8 +141,7 @@ final class TarExtendedHeaderParser {
   ///
   /// A size of 8 GiB or more does not fit in the regular header, so `headerSize` may then be 0.
   private long parseSize(String digits, long headerSize, String memberName) {
-    rules.rejectIf(
-        !SIZE_PATTERN.matcher(digits).matches(), memberName, "has a malformed PAX size");
+    rules.rejectIf(!SIZE_PATTERN.matcher(digits).matches(), memberName, "has a malformed PAX size");
     long size = Long.parseLong(digits);
     if (size != headerSize && (size <= MAX_USTAR_SIZE || headerSize != 0)) {
       throw rules.badArchive(memberName, "has a PAX size that differs from its header's");

@@ -168,8 +168,7 @@ public final class ZipArchive implements AutoCloseable {
                     : ArchivePathValidator.MemberType.FILE);
       }
       if (member.size() > remainingBytes) {
-        throw rules.badArchive(
-            member.name(), "expands past the limit for an archive of this size");
+        throw rules.badArchive(member.name(), "expands past the limit for an archive of this size");
       }
       remainingBytes -= member.size();
       centralDirectory.add(member);
@@ -201,8 +200,7 @@ public final class ZipArchive implements AutoCloseable {
       long nextOffset =
           i + 1 < sortedMembers.size() ? sortedMembers.get(i + 1).localOffset() : directoryOffset;
       long limit = Math.min(nextOffset, directoryOffset);
-      ZipMember resolvedMember =
-          new ZipHeaderReader(channel, rules).readLocalHeader(member, limit);
+      ZipMember resolvedMember = new ZipHeaderReader(channel, rules).readLocalHeader(member, limit);
       membersByCentralOffset.put(resolvedMember.centralOffset(), resolvedMember);
       expectedOffset =
           resolvedMember.hasDataDescriptor()

@@ -65,8 +65,7 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
       FileChannel channel, long endOffset, ArchiveValidationRules rules) throws IOException {
     long locatorOffset = endOffset - ZipConstants.ZIP64_LOCATOR_SIZE;
     long recordOffset = locatorOffset - ZipConstants.ZIP64_END_SIZE;
-    rules.rejectIf(
-        recordOffset < 0, "", "lacks the ZIP64 end record that its end record asks for");
+    rules.rejectIf(recordOffset < 0, "", "lacks the ZIP64 end record that its end record asks for");
     ByteBuffer in =
         FileRangeInputStream.readFully(
             channel, recordOffset, ZipConstants.ZIP64_END_SIZE + ZipConstants.ZIP64_LOCATOR_SIZE);

@@ -33,8 +33,7 @@ record ZipMemberSizes(long size, long compressedSize, long offset, boolean isZip
       int length = Short.toUnsignedInt(in.getShort());
       rules.rejectIf(length > in.remaining(), memberName, "has a malformed extra field");
       if (!seenIds.add(fieldId)) {
-        throw rules.badArchive(
-            memberName, String.format("has extra field 0x%04x twice", fieldId));
+        throw rules.badArchive(memberName, String.format("has extra field 0x%04x twice", fieldId));
       }
       rules.rejectIf(
           fieldId == ZipConstants.EXTRA_UNICODE_PATH,

@@ -22,8 +22,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// Reads and edits `asaman-accepted.toml`, which lists the verification findings that the user has
 /// accepted.

@@ -106,7 +106,8 @@ public record ConfigReader(Path folder) {
   private static Optional<ProjectConfig> readEnclosingProjectConfig(
       Path requirementsFile, Consumer<Path> ownershipCheck) {
     try {
-      return Optional.of(readFromFolder(ProjectRootFinder.settingsFolder(requirementsFile), ownershipCheck))
+      return Optional.of(
+              readFromFolder(ProjectRootFinder.settingsFolder(requirementsFile), ownershipCheck))
           .filter(rootConfig -> rootConfig.findSyncConfig(requirementsFile).isPresent());
     } catch (AsamanException _) {
       // Ignore invalid settings in the enclosing project. The commands that need them, such as

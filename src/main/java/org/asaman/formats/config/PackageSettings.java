@@ -41,8 +41,8 @@ public final class PackageSettings {
                   value.stream()
                       .map(requirements -> "build-requires " + String.join(", ", requirements)),
               (sorter, value) ->
-                  value.map(requirements ->
-                      sorter.sortCommaSeparated("build-requires", requirements))));
+                  value.map(
+                      requirements -> sorter.sortCommaSeparated("build-requires", requirements))));
 
   /// Adds build requirements to those that the source declares.
   public static final PackageSettingDefinition<List<String>> EXTRA_BUILD_REQUIRES =
@@ -159,7 +159,10 @@ public final class PackageSettings {
               formatEntries(
                   paths.orElseThrow(),
                   (from, to) ->
-                      "include " + TomlValueFormatter.string(from) + " = " + TomlValueFormatter.string(to))));
+                      "include "
+                          + TomlValueFormatter.string(from)
+                          + " = "
+                          + TomlValueFormatter.string(to))));
 
   /// The shared libraries or conda-forge packages that must not be bundled into the wheel.
   public static final PackageSettingDefinition<Optional<List<String>>> SYSTEM_LIBRARIES =

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -124,7 +124,8 @@ public record ProjectConfig(
   public Optional<SyncCommandConfig> findSyncConfig(Path input) {
     return syncConfigs.stream()
         .filter(syncConfig ->
-            PathCanonicalizer.resolveParent(syncConfig.input()).equals(PathCanonicalizer.resolveParent(input)))
+            PathCanonicalizer.resolveParent(syncConfig.input())
+                .equals(PathCanonicalizer.resolveParent(input)))
         .findFirst();
   }
 

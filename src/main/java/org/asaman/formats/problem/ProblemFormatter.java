@@ -27,7 +27,8 @@ public final class ProblemFormatter {
   /// characters escaped.
   public static List<String> lines(Problem problem) {
     return formatUnescaped(problem)
-        .map(line -> DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, MAX_LINE_LENGTH)))
+        .map(line ->
+            DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, MAX_LINE_LENGTH)))
         .toList();
   }
 

@@ -113,7 +113,8 @@ public final class ProjectDependencyFiles {
     if (!FileAccessTracker.isDirectory(folder)) {
       return List.of();
     }
-    return ExceptionTranslator.read(folder.toAbsolutePath(), () -> DirectoryLister.glob(folder, glob))
+    return ExceptionTranslator.read(
+            folder.toAbsolutePath(), () -> DirectoryLister.glob(folder, glob))
         .stream()
         .filter(FileAccessTracker::isRegularFile)
         .sorted()

@@ -3,8 +3,8 @@ package org.asaman.formats.requirements;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 
 /// A project name, normalized per PEP 503: lower case, with each run of `-`, `_` and `.` replaced
 /// by one `-`.

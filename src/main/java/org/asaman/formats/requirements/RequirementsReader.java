@@ -205,7 +205,8 @@ public record RequirementsReader(
     private void parseLine(
         LogicalRequirementsLine line, LineLocation origin, Path file, boolean isConstraint) {
       int optionsStart = findOptionsStart(line.expandedText());
-      String requirement = PythonStringMethods.strip(line.expandedText().substring(0, optionsStart));
+      String requirement =
+          PythonStringMethods.strip(line.expandedText().substring(0, optionsStart));
       // Split off the marker that uv may write after an editable, as in `-e ./foo ; os_name ==
       // "nt"`.
       String[] parts =

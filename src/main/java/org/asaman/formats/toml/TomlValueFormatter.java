@@ -45,7 +45,9 @@ public final class TomlValueFormatter {
 
   /// Formats the values as a single-line array of strings.
   public static String array(Collection<?> values) {
-    return values.stream().map(TomlValueFormatter::string).collect(Collectors.joining(", ", "[", "]"));
+    return values.stream()
+        .map(TomlValueFormatter::string)
+        .collect(Collectors.joining(", ", "[", "]"));
   }
 
   /// Formats an array with one element per line, so that adding an element gives a one-line diff.

@@ -130,7 +130,11 @@ record Explainer(Budget budget, boolean functions) {
       }
       String inner = path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
       explain(
-          told + "!/" + DisplayTextSanitizer.escape(inner), inner, leftContent, rightContent, depth + 1);
+          told + "!/" + DisplayTextSanitizer.escape(inner),
+          inner,
+          leftContent,
+          rightContent,
+          depth + 1);
       return true;
     } catch (IOException _) {
       return false;

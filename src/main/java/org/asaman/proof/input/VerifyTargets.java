@@ -355,7 +355,8 @@ public final class VerifyTargets {
   }
 
   /// A wheel is left out only if no target leads to it.
-  private void findNoBinary(List<RequirementsForInterpreter> inputs, PublishedWheelRebuilder builds) {
+  private void findNoBinary(
+      List<RequirementsForInterpreter> inputs, PublishedWheelRebuilder builds) {
     Set<ProjectName> withWheels = new HashSet<>();
     dependencies.forEach(one -> withWheels.add(one.release().name()));
     for (RequirementsForInterpreter input : inputs) {
@@ -417,7 +418,8 @@ public final class VerifyTargets {
     dependencies.removeIf(one -> !seen.add(one.permitted()));
   }
 
-  private void warnOfUnreadFiles(List<RequirementsForInterpreter> inputs, ProgressListener listener) {
+  private void warnOfUnreadFiles(
+      List<RequirementsForInterpreter> inputs, ProgressListener listener) {
     inputs.stream()
         .flatMap(input -> input.file().files().stream())
         .forEach(file -> read.add(file.toAbsolutePath().normalize()));

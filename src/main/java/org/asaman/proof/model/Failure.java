@@ -3,8 +3,8 @@ package org.asaman.proof.model;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 

@@ -72,7 +72,8 @@ public final class Preview {
   private static Line line(boolean published, String text) {
     return new Line(
         published,
-        DisplayTextSanitizer.truncate(text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
+        DisplayTextSanitizer.truncate(
+            text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
   }
 
   private static List<String> codeFirst(List<String> lines) {

@@ -40,7 +40,9 @@ public enum Variation {
               .withVariable("NPY_NUM_BUILD_JOBS", jobs)),
   /// What the kernel calls itself.
   KERNEL(
-      "2.6", "2.6", (build, name) -> build.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
+      "2.6",
+      "2.6",
+      (build, name) -> build.withExecutionProperty(SandboxExecutionSettings.KERNEL, name)),
   /// Who starts the build: umask, folder, priority and environment outside the sandbox.
   CALLER(
       "other",

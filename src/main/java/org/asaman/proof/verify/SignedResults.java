@@ -56,7 +56,8 @@ public record SignedResults(
               wheel.notes().stream()
                   .limit(MAX_NOTES)
                   .map(note ->
-                      DisplayTextSanitizer.truncate(note.member() + " " + ResultText.what(note), 500))
+                      DisplayTextSanitizer.truncate(
+                          note.member() + " " + ResultText.what(note), 500))
                   .toList(),
               wheel.has(Cause.OTHER_INSTRUCTIONS),
               Rule.VERSION,

@@ -27,8 +27,8 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -233,7 +233,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     Stream<PythonInterpreter> named =
         builds.rebuilders().stream()
             .map(PublishedWheelRebuilder::interpreter)
-            .filter(python -> python.programRunner().isHost() && !options.request().pythons().isEmpty());
+            .filter(python ->
+                python.programRunner().isHost() && !options.request().pythons().isEmpty());
     return new BasePython(
         environment, Stream.concat(named, service.installedPythons().stream()).toList());
   }

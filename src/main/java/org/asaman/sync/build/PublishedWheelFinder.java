@@ -108,7 +108,8 @@ final class PublishedWheelFinder {
 
   /// Rejects a new `--only-binary` package that has no wheel, before it is saved in the settings.
   void requireForNewNames() {
-    Set<OnlyBinaryOptionValue> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
+    Set<OnlyBinaryOptionValue> added =
+        new TreeSet<>(plan.request().build().packages().onlyBinary());
     added.removeAll(plan.request().layout().storedChoice().onlyBinary());
     for (OnlyBinaryOptionValue name : added) {
       throwUsageIf(

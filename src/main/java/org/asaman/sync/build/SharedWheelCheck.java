@@ -91,6 +91,8 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
     SingleTargetBuildPlan.Destination test =
         new SingleTargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
     return PackageBuildOutcome.failures(
-        engine.build(new SingleTargetBuildPlan(system, Optional.empty(), test), planner).outcomes());
+        engine
+            .build(new SingleTargetBuildPlan(system, Optional.empty(), test), planner)
+            .outcomes());
   }
 }

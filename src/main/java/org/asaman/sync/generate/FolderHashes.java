@@ -48,7 +48,8 @@ final class FolderHashes implements HashSource {
       Supplier<PythonInterpreter> host,
       ProgressListener listener)
       throws InterruptedException {
-    ParsedProjectFileCache files = new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS);
+    ParsedProjectFileCache files =
+        new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS);
     this.input = files.parse(layout.input());
     this.lock = files.lockOf(layout.input());
     this.variables = variables;

@@ -15,8 +15,8 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -61,7 +61,8 @@ public final class WheelProvenanceCheck {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
       for (WheelInventory.CheckedWheel wheel : line.wheels()) {
-        if (WheelInventory.hasRecord(wheel.file()) || (builders.isPresent() && !isOnlyBinary(line))) {
+        if (WheelInventory.hasRecord(wheel.file())
+            || (builders.isPresent() && !isOnlyBinary(line))) {
           checkWheel(wheel.file(), builders).ifPresent(problems::add);
         }
       }

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.plan.PackageSourceFilter;
 import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.engine.plan.PackageSourceFilter;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -147,7 +147,8 @@ record EnvironmentInstaller(
     List<LocalProjectFolder> remaining = new ArrayList<>(folders);
     Optional<Path> manager = managerFor(folders);
     if (manager.isPresent()
-        && remaining.removeIf(folder -> folder.path().equals(PathCanonicalizer.of(request.root())))) {
+        && remaining.removeIf(
+            folder -> folder.path().equals(PathCanonicalizer.of(request.root())))) {
       requireSuccess(
           run(
               manager.get(),

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -44,7 +44,9 @@ final class InstallManifest {
   /// Reads the manifest. A missing or corrupt file counts as empty.
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST);
-    this.input = PortablePath.relativize(PathCanonicalizer.of(environment), PathCanonicalizer.resolveParent(input));
+    this.input =
+        PortablePath.relativize(
+            PathCanonicalizer.of(environment), PathCanonicalizer.resolveParent(input));
     this.saved = ProjectDependencyFiles.readText(file);
     try {
       JsonNode root = JsonMapper.shared().readTree(saved);

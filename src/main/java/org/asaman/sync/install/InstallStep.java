@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -219,7 +219,8 @@ public final class InstallStep {
     boolean withManager =
         installer
             .managerFor(folders)
-            .filter(program -> !PathCanonicalizer.of(program).startsWith(PathCanonicalizer.of(venv.folder())))
+            .filter(program ->
+                !PathCanonicalizer.of(program).startsWith(PathCanonicalizer.of(venv.folder())))
             .isPresent();
     List<Release> incoming = wheels.stream().map(WheelFile::release).toList();
     Set<ProjectName> replaced = incoming.stream().map(Release::name).collect(Collectors.toSet());

@@ -112,10 +112,7 @@ public record InstallTarget(
     Function<Path, PythonInterpreter> probe =
         program ->
             PythonInterpreter.probe(
-                program.toString(),
-                host.environment(),
-                ProgramRunner.HOST,
-                host.fileCache());
+                program.toString(), host.environment(), ProgramRunner.HOST, host.fileCache());
     List<String> chosen =
         finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();
     List<LockedInterpreter> pythons =

@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -28,7 +28,8 @@ record LegacyEditables(Path site, List<EggLink> links) {
   /// An `.egg-link` file. Line 1 is the source folder, and line 2 the path from it to the project.
   record EggLink(Path file, String sourceFolder, Optional<Path> project) {
     String name() {
-      return DisplayTextSanitizer.escape(String.valueOf(file.getFileName()).replace(".egg-link", ""));
+      return DisplayTextSanitizer.escape(
+          String.valueOf(file.getFileName()).replace(".egg-link", ""));
     }
   }
 
@@ -40,7 +41,9 @@ record LegacyEditables(Path site, List<EggLink> links) {
       Optional<Path> source = lines.stream().findFirst().flatMap(PortablePath::parse);
       if (source.filter(Path::isAbsolute).isPresent()) {
         Optional<Path> project =
-            PortablePath.parse(String.join("/", lines)).map(site::resolve).map(PathCanonicalizer::of);
+            PortablePath.parse(String.join("/", lines))
+                .map(site::resolve)
+                .map(PathCanonicalizer::of);
         links.add(new EggLink(file, lines.getFirst(), project));
       }
     }

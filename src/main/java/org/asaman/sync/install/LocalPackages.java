@@ -50,7 +50,8 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
             : Optional.of(PathCanonicalizer.of(request.root())),
         folders.stream()
             .map(folder ->
-                new LocalProjectFolder(PathCanonicalizer.of(folder.path()), editable && folder.editable()))
+                new LocalProjectFolder(
+                    PathCanonicalizer.of(folder.path()), editable && folder.editable()))
             .distinct()
             .toList());
   }

@@ -39,7 +39,8 @@ public record ProjectEnvironment(
                             adapter.fallsBackToDotVenv() && FileAccessTracker.exists(folder)));
     return new ProjectEnvironment(
         request,
-        place.map(folder -> PathCanonicalizer.of(folder).equals(PathCanonicalizer.of(dotVenv)) ? dotVenv : folder),
+        place.map(folder ->
+            PathCanonicalizer.of(folder).equals(PathCanonicalizer.of(dotVenv)) ? dotVenv : folder),
         tool);
   }
 

@@ -68,7 +68,8 @@ public final class StrayFiles {
                 files.getFirst().resolveSibling(""),
                 ProblemFormatter.abbreviateList(
                     files.stream()
-                        .map(file -> DisplayTextSanitizer.escape(String.valueOf(file.getFileName())))
+                        .map(
+                            file -> DisplayTextSanitizer.escape(String.valueOf(file.getFileName())))
                         .toList(),
                     3)));
   }

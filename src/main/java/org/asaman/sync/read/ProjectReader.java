@@ -12,9 +12,9 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
@@ -144,7 +144,8 @@ public final class ProjectReader {
     try {
       if (lock.content().get().isEmpty()) {
         return List.of(
-            new BuildLockStalenessReport.Difference(BuildLockStalenessReport.Reason.UNREADABLE, "it is missing"));
+            new BuildLockStalenessReport.Difference(
+                BuildLockStalenessReport.Reason.UNREADABLE, "it is missing"));
       }
     } catch (AsamanException e) {
       if (request.locked() || (lock.tryRead().isEmpty() && !request.upgrade().upgradeAll())) {
@@ -166,7 +167,8 @@ public final class ProjectReader {
       String options =
           recorded.options().isEmpty() ? "no options" : String.join(" ", recorded.options());
       differences.add(
-          new BuildLockStalenessReport.Difference(BuildLockStalenessReport.Reason.LOCK_OPTIONS, "it records " + options));
+          new BuildLockStalenessReport.Difference(
+              BuildLockStalenessReport.Reason.LOCK_OPTIONS, "it records " + options));
     }
     targets.forEach(target -> differences.addAll(target.status().orElseThrow().differences()));
     return List.copyOf(differences);

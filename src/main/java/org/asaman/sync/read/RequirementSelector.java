@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.RequirementsForInterpreter;
-import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.PackageSourceFilter;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -27,7 +27,9 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// @param machine this machine's Python, used unless asaman's lock pins one to download
 /// @param host supplies the markers of a system other than Linux
 record RequirementSelector(
-    ParsedProjectFileCache files, Supplier<LockedInterpreter> machine, Supplier<PythonInterpreter> host) {
+    ParsedProjectFileCache files,
+    Supplier<LockedInterpreter> machine,
+    Supplier<PythonInterpreter> host) {
   private static final int NEWEST_PATCH = 99;
 
   List<SyncTarget> select(SyncRequest request, Optional<MultiTargetBuildLock> lock) {
@@ -41,7 +43,8 @@ record RequirementSelector(
                 python,
                 input,
                 python.markers(host),
-                lock.map(pins -> BuildLockStalenessReport.of(pins, python, input, request.build()))));
+                lock.map(
+                    pins -> BuildLockStalenessReport.of(pins, python, input, request.build()))));
       }
     }
     return List.copyOf(targets);

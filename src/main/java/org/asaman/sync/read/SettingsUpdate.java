@@ -21,8 +21,8 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
-import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -171,7 +171,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   private static String relative(Path file, Path path) {
     return PortablePath.relativize(
-        PathCanonicalizer.resolveParent(file).resolveSibling(""), PathCanonicalizer.resolveParent(path));
+        PathCanonicalizer.resolveParent(file).resolveSibling(""),
+        PathCanonicalizer.resolveParent(path));
   }
 
   /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.

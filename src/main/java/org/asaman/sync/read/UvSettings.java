@@ -64,7 +64,8 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
       PackageInstallFilter.defaultGroups(
-              new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS).parse(input))
+              new ParsedProjectFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS)
+                  .parse(input))
           .stream()
           .filter(group -> !named.hasGroup(group))
           .forEach(noGroups::add);
@@ -109,8 +110,9 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
         .filter(name ->
             text(name)
                 .flatMap(PortablePath::parse)
-                .filter(
-                    folder -> !PathCanonicalizer.of(folder).equals(PathCanonicalizer.of(input.resolveSibling(""))))
+                .filter(folder ->
+                    !PathCanonicalizer.of(folder)
+                        .equals(PathCanonicalizer.of(input.resolveSibling(""))))
                 .isPresent())
         .forEach(name -> variable.accept(name, "go to that folder first"));
     if (isOn("UV_DEV") && !built.hasGroup("dev")) {

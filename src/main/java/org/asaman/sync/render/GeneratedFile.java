@@ -129,6 +129,8 @@ public record GeneratedFile(
   }
 
   private static String quote(String line) {
-    return "'" + DisplayTextSanitizer.truncate(DisplayTextSanitizer.escape(line.strip()), LONGEST_QUOTE) + "'";
+    return "'"
+        + DisplayTextSanitizer.truncate(DisplayTextSanitizer.escape(line.strip()), LONGEST_QUOTE)
+        + "'";
   }
 }

@@ -22,8 +22,8 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.toml.TomlTableReader;
@@ -59,7 +59,10 @@ record TrustedRevision(
       Baseline.Earlier copy =
           since
               .get()
-              .atTip(PathCanonicalizer.resolveParent(input), scratch.path().toAbsolutePath(), listener);
+              .atTip(
+                  PathCanonicalizer.resolveParent(input),
+                  scratch.path().toAbsolutePath(),
+                  listener);
       throwUsageIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",

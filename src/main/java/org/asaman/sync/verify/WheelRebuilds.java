@@ -134,8 +134,8 @@ final class WheelRebuilds implements BuildPurpose {
 
   /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
   /// verified file.
-  private PackageBuildOutcome compare(Key key, BuiltWheel built, ReproducibilityTestRebuilder engine)
-      throws InterruptedException {
+  private PackageBuildOutcome compare(
+      Key key, BuiltWheel built, ReproducibilityTestRebuilder engine) throws InterruptedException {
     CacheStore store = engine.store();
     WheelWithBuildRecord rebuilt =
         new WheelWithBuildRecord(

@@ -58,7 +58,9 @@ class HintsTest {
           entry(
               "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner",
               "build stress lock serve"),
-          entry("SelectionOptions|SkippedDependencyReport", "build stress lock bundle verify generate"),
+          entry(
+              "SelectionOptions|SkippedDependencyReport",
+              "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
           entry("Verifier|InstalledCheck|WheelGroup|Cause|ResultText|AcceptOptions", "verify"),

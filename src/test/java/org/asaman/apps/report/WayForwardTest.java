@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.asaman.formats.config.AcceptedFinding;
-import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
-import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -45,7 +45,8 @@ final class RepositoryResultsTest {
     return new UnprovenFiles(
             new Policy(
                 Result.MATCH,
-                VerificationConfig.NONE.withFlagIf(BooleanVerificationSetting.REPOSITORY, required)),
+                VerificationConfig.NONE.withFlagIf(
+                    BooleanVerificationSetting.REPOSITORY, required)),
             _ -> Optional.empty())
         .objections(
             new IndexProjectPage(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),

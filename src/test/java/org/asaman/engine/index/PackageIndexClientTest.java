@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -213,7 +213,8 @@ class PackageIndexClientTest {
   }
 
   private List<DistributionFile> listFindLinksFiles(String location) {
-    PackageIndexOptions options = IndexOptionsFixture.onlyFindLinks(PackageIndexOptions.parseLocation(location));
+    PackageIndexOptions options =
+        IndexOptionsFixture.onlyFindLinks(PackageIndexOptions.parseLocation(location));
     return new PackageIndexClient(
             options, () -> IndexConfiguration.of().withOptions(options), Map.of())
         .findProject(FOO)

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.host.cache.FileDependentResultCache;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.Needed;
@@ -47,7 +47,8 @@ class PipConfigurationTest {
   private static IndexConfiguration load(
       Path python, Map<String, String> environment, PackageIndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
-        .resolve(options, new DefaultIndexUrlSupplier(Needed.uv(), FileDependentResultCache.disabled()));
+        .resolve(
+            options, new DefaultIndexUrlSupplier(Needed.uv(), FileDependentResultCache.disabled()));
   }
 
   private IndexConfiguration loadWithPipConf(String content) throws IOException {

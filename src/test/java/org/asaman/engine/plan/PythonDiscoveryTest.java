@@ -46,7 +46,8 @@ class PythonDiscoveryTest {
     Map<String, String> environment = Map.of("PATH", "/nowhere", "HOME", home);
 
     assertThat(
-            new PythonDiscovery(environment, FileDependentResultCache.disabled(), Optional.empty()).findAll())
+            new PythonDiscovery(environment, FileDependentResultCache.disabled(), Optional.empty())
+                .findAll())
         .isEmpty();
   }
 }

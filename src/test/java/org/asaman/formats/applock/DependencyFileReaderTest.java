@@ -138,8 +138,8 @@ final class DependencyFileReaderTest {
   /// markers such as `extra == 'extra-3-app-old'`.
   @ParameterizedTest
   @CsvSource({"'', '', 3.10", "old, '', 3.7", "new, '', 3.10", "'', dev, 3.6"})
-  void selectedExtraOrGroupDeterminesVersionOfTransitiveDependency(String extra, String group, String version)
-      throws IOException {
+  void selectedExtraOrGroupDeterminesVersionOfTransitiveDependency(
+      String extra, String group, String version) throws IOException {
     String idnaTemplate =
         """
         [[package]]

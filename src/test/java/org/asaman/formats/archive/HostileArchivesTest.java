@@ -41,7 +41,8 @@ class HostileArchivesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("corpus")
-  void rejectsEachMaliciousArchiveWithSpecificErrorMessage(HostileArchiveCase archive) throws IOException {
+  void rejectsEachMaliciousArchiveWithSpecificErrorMessage(HostileArchiveCase archive)
+      throws IOException {
     Path file = Files.write(folder.resolve(archive.fileName()), archive.bytes());
 
     long allocatedBefore = THREAD_BEAN.getCurrentThreadAllocatedBytes();

@@ -40,7 +40,8 @@ class ZstdDecompressorTest {
     ByteArrayOutputStream input = new ByteArrayOutputStream();
     Arrays.stream(parts).forEach(input::writeBytes);
     ArchiveValidationRules rules =
-        new ArchiveValidationRules("layer", ArchiveValidationMode.ROOTFS, RootfsArchiveReader.LIMITS);
+        new ArchiveValidationRules(
+            "layer", ArchiveValidationMode.ROOTFS, RootfsArchiveReader.LIMITS);
     try (var in = new ZstdDecompressor(new ByteArrayInputStream(input.toByteArray()), rules)) {
       return in.readAllBytes();
     }

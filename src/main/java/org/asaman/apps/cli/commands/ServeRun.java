@@ -106,7 +106,8 @@ final class ServeRun implements Jobs {
                     ProjectDependencyFiles.settingsLookupPath(options.settings()))
                 .verify()
                 .withFlagIf(BooleanVerificationSetting.REPOSITORY, options.repository)
-                .withFlagIf(BooleanVerificationSetting.STRICT, options.policy == ServePolicy.STRICT));
+                .withFlagIf(
+                    BooleanVerificationSetting.STRICT, options.policy == ServePolicy.STRICT));
     options.machineCode.check(policy);
     // A server builds what strangers ask for, so output earns a build no more time.
     options.common.timeout =

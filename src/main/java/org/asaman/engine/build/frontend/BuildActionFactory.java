@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
@@ -156,7 +156,8 @@ public final class BuildActionFactory {
         inputRoot.store(store),
         interpreterCacheKey,
         source.config().allowsNetwork()
-            ? executionProperties(source.pins(), variant).with(SandboxExecutionSettings.NETWORK, "host")
+            ? executionProperties(source.pins(), variant)
+                .with(SandboxExecutionSettings.NETWORK, "host")
             : executionProperties(source.pins(), variant),
         source.config().timeout().map(BuildTimeouts::of).orElse(timeouts));
   }

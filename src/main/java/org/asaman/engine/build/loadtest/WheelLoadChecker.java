@@ -170,8 +170,7 @@ public record WheelLoadChecker(
                     .hasMachineCode())) {
       return;
     }
-    DependencyWheelFinder.Dependencies dependencies =
-        wheels.resolveDependencies(release, wheel);
+    DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
     if (wheel.size() + dependencies.available().values().stream().mapToLong(Digest::size).sum()
         > MAX_TOTAL_WHEEL_BYTES) {
       Verdict _ =
@@ -217,8 +216,7 @@ public record WheelLoadChecker(
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    DependencyWheelFinder.Dependencies dependencies =
-        wheels.resolveDependencies(release, wheel);
+    DependencyWheelFinder.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
     Response response =
         execute(
             release,

@@ -51,7 +51,9 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
 
   static WheelLoadFailure fromJson(JsonNode json) {
     Function<String, String> readField =
-        key -> DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(json.path(key).asString(""), 300));
+        key ->
+            DisplayTextSanitizer.escape(
+                DisplayTextSanitizer.truncate(json.path(key).asString(""), 300));
     return new WheelLoadFailure(
         Stream.of(Kind.values())
             .filter(kind -> kind.name().equalsIgnoreCase(readField.apply("kind")))

@@ -97,7 +97,10 @@ public final class IncompleteWheelCheck {
         new Lazy<>(() ->
             new PublishedWheelFileList(
                 List.copyOf(
-                    system.libraryInspector(wheel.source().pins()).readCondaLibraryOwners().keySet())));
+                    system
+                        .libraryInspector(wheel.source().pins())
+                        .readCondaLibraryOwners()
+                        .keySet())));
     missingLibraries.stream()
         .collect(
             Collectors.groupingBy(

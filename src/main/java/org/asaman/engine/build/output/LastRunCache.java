@@ -106,7 +106,8 @@ public final class LastRunCache implements ProgressListener {
   /// Fingerprints a file or folder, so that a later change to it invalidates the cached result.
   /// Call this before reading `path`.
   public void watch(Path path) {
-    fileStates.computeIfAbsent(path.toAbsolutePath().normalize(), FileDependentResultCache::fingerprintTree);
+    fileStates.computeIfAbsent(
+        path.toAbsolutePath().normalize(), FileDependentResultCache::fingerprintTree);
   }
 
   /// Records every file, directory listing and environment variable that the current command has
@@ -122,7 +123,8 @@ public final class LastRunCache implements ProgressListener {
       if (!isWatched.test(file)) {
         fileStates.put(
             file,
-            FileDependentResultCache.fingerprintTree(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
+            FileDependentResultCache.fingerprintTree(file)
+                .filter(_ -> !FileAccessTracker.hasChanged(file)));
       }
     }
     FileAccessTracker.forEachProbe((query, firstResult) -> {
@@ -146,7 +148,8 @@ public final class LastRunCache implements ProgressListener {
   /// Fingerprints `path` again after the command has written to it. Otherwise the command's own
   /// write would invalidate the cached result.
   public void recordWrite(Path path) {
-    fileStates.put(path.toAbsolutePath().normalize(), FileDependentResultCache.fingerprintTree(path));
+    fileStates.put(
+        path.toAbsolutePath().normalize(), FileDependentResultCache.fingerprintTree(path));
   }
 
   @Override
@@ -184,7 +187,10 @@ public final class LastRunCache implements ProgressListener {
         .inputsHash()
         .equals(
             hashInputs(
-                entry.files().stream().map(Path::of).map(FileDependentResultCache::fingerprintTree).toList(),
+                entry.files().stream()
+                    .map(Path::of)
+                    .map(FileDependentResultCache::fingerprintTree)
+                    .toList(),
                 entry.queries().stream()
                     .map(FileChangeProbe::parse)
                     .map(FileChangeProbe::execute)

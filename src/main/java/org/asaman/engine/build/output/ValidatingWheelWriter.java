@@ -97,7 +97,10 @@ public record ValidatingWheelWriter(
     for (Path file : files) {
       Release release = WheelName.of(file).release();
       loadChecker
-          .testOnOtherPython(release, FileDependentResultCache.put(PathCanonicalizer.of(file), store), completedWheels)
+          .testOnOtherPython(
+              release,
+              FileDependentResultCache.put(PathCanonicalizer.of(file), store),
+              completedWheels)
           .ifPresent(problem ->
               failures.add(
                   new PackageBuildOutcome.Failed(

@@ -71,7 +71,8 @@ public record WheelInventory(
   ///
   /// @param requirements the requirements file. In a shared folder such as `/tmp`, wheels must
   ///   belong to this file's owner, the current user or root
-  public static WheelInventory scan(Path folder, Path requirements, Predicate<Path> needsNoBuildRecord) {
+  public static WheelInventory scan(
+      Path folder, Path requirements, Predicate<Path> needsNoBuildRecord) {
     WheelInventory wheels =
         new WheelInventory(
             folder,
@@ -81,14 +82,18 @@ public record WheelInventory(
             needsNoBuildRecord);
     List<Path> wheelFiles = listWheels(folder);
     List<String> builtReleases =
-        wheelFiles.stream().filter(WheelInventory::hasRecord).map(WheelInventory::releasePrefix).toList();
+        wheelFiles.stream()
+            .filter(WheelInventory::hasRecord)
+            .map(WheelInventory::releasePrefix)
+            .toList();
     for (Path file : wheelFiles) {
       try {
         if (!Files.isRegularFile(file)) {
           // Reading a named pipe would block forever.
           throw new IllegalArgumentException("it is not a file");
         }
-        boolean foreign = !builtReleases.isEmpty() && !hasRecord(file) && !needsNoBuildRecord.test(file);
+        boolean foreign =
+            !builtReleases.isEmpty() && !hasRecord(file) && !needsNoBuildRecord.test(file);
         if (foreign && builtReleases.contains(releasePrefix(file))) {
           throw new IllegalArgumentException("asaman built another wheel of this release");
         }
@@ -118,7 +123,8 @@ public record WheelInventory(
 
   /// Returns a copy with only the wheels that match the predicate. Opens every wheel.
   public WheelInventory filter(BiPredicate<Release, CheckedWheel> predicate) {
-    WheelInventory subset = new WheelInventory(location, hint, new TreeMap<>(), warnings, needsNoBuildRecord);
+    WheelInventory subset =
+        new WheelInventory(location, hint, new TreeMap<>(), warnings, needsNoBuildRecord);
     byRelease
         .keySet()
         .forEach(release ->

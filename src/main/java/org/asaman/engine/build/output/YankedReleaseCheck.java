@@ -6,8 +6,8 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
 
 /// Warns if the index has yanked a release that was just built.

@@ -1,8 +1,8 @@
 package org.asaman.engine.build.project;
 
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 
 /// An sdist built from a project folder.

@@ -12,11 +12,11 @@ import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
@@ -70,7 +70,8 @@ public record ProjectSdistBuilder(
 
   /// Builds the project's sdist, or reuses `existingSdist`. A run for several Python versions needs
   /// to build the sdist only once.
-  public LocalProjectSdist buildOrReuse(LocalProjectBuildPlan plan, Optional<LocalProjectSdist> existingSdist)
+  public LocalProjectSdist buildOrReuse(
+      LocalProjectBuildPlan plan, Optional<LocalProjectSdist> existingSdist)
       throws InterruptedException {
     ProjectSnapshot snapshot = readProject(plan.folder());
     ExcludeNewerCutoff cutoff =
@@ -96,7 +97,8 @@ public record ProjectSdistBuilder(
       LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
-    PinnedVersionsOrigin.Project pins = new PinnedVersionsOrigin.Project(plan, cutoff, source.pins());
+    PinnedVersionsOrigin.Project pins =
+        new PinnedVersionsOrigin.Project(plan, cutoff, source.pins());
     BuiltWheel buildResult =
         sdistBuilder.build(source, selectTools(pins, source), BuildVariant.NONE);
     listener.onEvent(new ProgressEvent.Waiting(source.subject()));
@@ -130,7 +132,8 @@ public record ProjectSdistBuilder(
         WheelRepairSettings.NONE);
   }
 
-  private BuildRequirementProvider selectTools(PinnedVersionsOrigin.Project pins, SourcePackage source) {
+  private BuildRequirementProvider selectTools(
+      PinnedVersionsOrigin.Project pins, SourcePackage source) {
     LocalProjectBuildPlan plan = pins.plan();
     return toolSelector.select(
         new PackageBuildPlan(
@@ -147,7 +150,9 @@ public record ProjectSdistBuilder(
   /// Returns the cutoff date (as in uv's `exclude-newer`) for resolving the build tools of a
   /// project without a lock file.
   private ExcludeNewerCutoff chooseCutoff(
-      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, Optional<LocalProjectSdist> existingSdist) {
+      LocalProjectBuildPlan plan,
+      ProjectSnapshot snapshot,
+      Optional<LocalProjectSdist> existingSdist) {
     ExcludeNewerCutoff cutoff =
         settings
             .cutoff()

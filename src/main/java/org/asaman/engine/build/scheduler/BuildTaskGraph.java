@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lock.file.BuildDependencyGraph;
-import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.formats.requirements.Release;
 
 /// The packages to build, and which builds must wait for which. A task is an index into `plans`.

@@ -30,8 +30,8 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -231,7 +231,9 @@ public final class BuildDependencyBuilder {
   /// source to fix it, if any. Such a tool has no published wheel, or comes from a path, git
   /// repository or URL.
   private static Optional<Requirement> findMissingTool(
-      Problem problem, PackageManagerBuildConfig installer, Predicate<ProjectName> needsCustomSource) {
+      Problem problem,
+      PackageManagerBuildConfig installer,
+      Predicate<ProjectName> needsCustomSource) {
     if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError)
         || resolutionError.indexUnreachable()) {
       return Optional.empty();

@@ -111,7 +111,8 @@ public final class LockedBuildTools {
 
   /// Returns every build requirement that a local project's build lock may contain. This covers
   /// building both the project's sdist and its wheel, so a single build may need fewer.
-  static List<String> allowedProjectRequirements(SourcePackage source, PackageManagerBuildConfig installer) {
+  static List<String> allowedProjectRequirements(
+      SourcePackage source, PackageManagerBuildConfig installer) {
     return Stream.of(
             source.buildSystem().requires().stream(),
             PackagePins.impliedBuildTools(source.pins().switches(), source.name()).stream(),

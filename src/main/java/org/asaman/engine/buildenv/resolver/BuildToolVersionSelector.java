@@ -67,8 +67,7 @@ final class BuildToolVersionSelector {
       String versionText = version.toString();
       FallBackToUvException.throwUnless(
           version.local().isEmpty()
-              && release.getValue().stream()
-                  .allMatch(file -> isSupportedFile(file, versionText))
+              && release.getValue().stream().allMatch(file -> isSupportedFile(file, versionText))
               && unparsedFileNames.stream().noneMatch(file -> file.contains(versionText)));
       List<Hash> hashes = files.stream().map(file -> file.hashes().getFirst()).distinct().toList();
       PinnedBuildRequirement pin = new PinnedBuildRequirement(name, version, hashes);

@@ -27,7 +27,9 @@ public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache fileCach
     return IndexUrl.of(
         fileCache.getOrRun(
             "default index of " + uv,
-            () -> new FileDependentResultCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
+            () ->
+                new FileDependentResultCache.ProgramOutput(
+                    readUrlFromUvHelp(), Optional.of(List.of(uv)))));
   }
 
   /// Reads uv's default index URL from the output of `uv pip compile --help`. This works even

@@ -66,7 +66,8 @@ public record UvRunner(
                 () -> {
                   try {
                     String output = process.run().stdout().strip();
-                    return new FileDependentResultCache.ProgramOutput(output, Optional.of(List.of(binary)));
+                    return new FileDependentResultCache.ProgramOutput(
+                        output, Optional.of(List.of(binary)));
                   } catch (IOException | TimeoutException e) {
                     throw launchError(binary, e);
                   }
@@ -89,7 +90,8 @@ public record UvRunner(
       PythonLdLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
-    if (!indexes.get().usesAdvancedIndexFeatures() && !indexes.get().hasUvCredentials(environment)) {
+    if (!indexes.get().usesAdvancedIndexFeatures()
+        && !indexes.get().hasUvCredentials(environment)) {
       ChildProcess.ProcessResult result =
           runPipCompile(Optional.empty(), libraryPath, options, requirements);
       if (result.exitCode() == 0
@@ -160,9 +162,7 @@ public record UvRunner(
             file.toAbsolutePath().resolveSibling(""),
             "",
             Duration.ofSeconds(30));
-    return !run(process, ProgramRunner.HOST, List.of())
-        .stderr()
-        .contains("Failed to parse");
+    return !run(process, ProgramRunner.HOST, List.of()).stderr().contains("Failed to parse");
   }
 
   /// Installs local wheels into a virtual environment, offline. Tells uv not to write installer

@@ -71,7 +71,8 @@ public final class BuildEnvironmentFactory {
 
   /// Returns the virtual environment as an input directory for a build. Its files are written to
   /// disk only when needed.
-  public LazilyCachedInputDirectory asActionInput(String packageLabel, PreparedEnvironment prepared) {
+  public LazilyCachedInputDirectory asActionInput(
+      String packageLabel, PreparedEnvironment prepared) {
     return new LazilyCachedInputDirectory() {
       @Override
       public Digest directory() {

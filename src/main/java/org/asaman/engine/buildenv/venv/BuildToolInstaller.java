@@ -179,7 +179,8 @@ final class BuildToolInstaller {
       }
       ProgramRunner programRunner = interpreter.programRunner();
       ChildProcess.ProcessResult result =
-          uv.install(programRunner, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
+          uv.install(
+              programRunner, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {
         throw UvError.of(result)
             .withoutText(programRunner.toGuestPath(wheelFolder.path()) + "/")

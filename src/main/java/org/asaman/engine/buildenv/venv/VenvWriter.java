@@ -50,7 +50,8 @@ final class VenvWriter {
     this.bytecodeCache = new PythonBytecodeCache(store, interpreter);
   }
 
-  LazilyCachedInputDirectory.OnDisk materialize(BuildEnvironment environment, VenvFileReader reader) {
+  LazilyCachedInputDirectory.OnDisk materialize(
+      BuildEnvironment environment, VenvFileReader reader) {
     return environments.get(environment.digest(), () -> splitIntoMounts(environment, reader));
   }
 

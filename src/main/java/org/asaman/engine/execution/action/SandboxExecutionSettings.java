@@ -10,7 +10,8 @@ import java.util.TreeMap;
 /// @param overrides the properties that differ from the defaults, by name
 public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
   /// The settings of a regular build: no network, and a fixed user and host name.
-  public static final SandboxExecutionSettings DEFAULT = new SandboxExecutionSettings(new TreeMap<>());
+  public static final SandboxExecutionSettings DEFAULT =
+      new SandboxExecutionSettings(new TreeMap<>());
 
   /// The property that allows network access. With it, the same inputs may give different results.
   public static final String NETWORK = "network";

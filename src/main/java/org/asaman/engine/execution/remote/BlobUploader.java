@@ -56,7 +56,8 @@ final class BlobUploader {
 
   /// Uploads everything that a remote build needs: its command, its input files and its root file
   /// system, if any. Skips blobs that the server already has.
-  void uploadAction(BuildAction action, UploadableBlob serializedAction, Optional<RootfsManifest> rootfs)
+  void uploadAction(
+      BuildAction action, UploadableBlob serializedAction, Optional<RootfsManifest> rootfs)
       throws InterruptedException {
     List<UploadableBlob> blobs =
         new ArrayList<>(List.of(serializedAction, UploadableBlob.of(action.command(), store)));

@@ -163,7 +163,8 @@ record ContainerImage(
     String digest = descriptor.path("digest").asString("");
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
       throw new UncheckedIOException(
-          new IOException("it names a part by no SHA-256: '" + DisplayTextSanitizer.escape(digest) + "'"));
+          new IOException(
+              "it names a part by no SHA-256: '" + DisplayTextSanitizer.escape(digest) + "'"));
     }
     return digest.substring(digest.indexOf(':') + 1);
   }

@@ -57,7 +57,8 @@ final class BuildInputCopier {
   }
 
   /// Copies a build's input files from the cache into the build directory.
-  void copyInputs(Digest inputRootDigest, Map<Digest, LazilyCachedInputDirectory> lazyInputs) throws IOException {
+  void copyInputs(Digest inputRootDigest, Map<Digest, LazilyCachedInputDirectory> lazyInputs)
+      throws IOException {
     for (var input : new MerkleTreeStore(store).readEntries(inputRootDigest).entrySet()) {
       Path target = folder.resolve(input.getKey());
       switch (input.getValue()) {
@@ -76,7 +77,8 @@ final class BuildInputCopier {
   }
 
   private void materializeDirectory(
-      Digest directory, Optional<LazilyCachedInputDirectory> lazyInput, Path target) throws IOException {
+      Digest directory, Optional<LazilyCachedInputDirectory> lazyInput, Path target)
+      throws IOException {
     InputSink sink =
         new InputSink(
             new ArchiveExtractor(

@@ -153,7 +153,8 @@ record LandlockSandbox(
       List<String> readablePaths,
       Map<String, List<?>> extraEntries) {}
 
-  List<String> commandLine(SupervisorRequest request, SandboxExecutionSettings settings, Path scratch)
+  List<String> commandLine(
+      SupervisorRequest request, SandboxExecutionSettings settings, Path scratch)
       throws IOException {
     Path requestFile =
         Files.writeString(scratch.resolve("request"), serializeRequest(request, settings));
@@ -199,7 +200,8 @@ record LandlockSandbox(
     addEntry.accept("processors", settings.processors());
     addEntry.accept("processes", limits.maxProcesses());
     addEntry.accept("most_bytes", limits.totalFileBytes());
-    addEntry.accept("user", SandboxLauncher.canSwitchUser() ? SandboxLauncher.randomUnusedUid() : 0);
+    addEntry.accept(
+        "user", SandboxLauncher.canSwitchUser() ? SandboxLauncher.randomUnusedUid() : 0);
     addEntry.accept("newest", maxAbiVersion);
     return text.toString();
   }

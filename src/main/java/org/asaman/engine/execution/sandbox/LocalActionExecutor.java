@@ -18,10 +18,10 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
@@ -358,7 +358,8 @@ public final class LocalActionExecutor implements BuildActionExecutor {
     try {
       while (!process.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
         outputReader.progress().ifPresent(observer::onProgress);
-        if (System.nanoTime() > deadline || outputReader.idleTime().compareTo(timeouts.idle()) > 0) {
+        if (System.nanoTime() > deadline
+            || outputReader.idleTime().compareTo(timeouts.idle()) > 0) {
           return TIMED_OUT;
         }
         if (outputReader.exceedsLimit()) {

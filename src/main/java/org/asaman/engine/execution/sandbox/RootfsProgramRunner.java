@@ -35,8 +35,7 @@ import org.asaman.formats.problem.Problem;
 /// Runs programs inside a separate root file system (rootfs), such as a container image. Each
 /// program gets its own sandbox, and cannot see the host's operating system.
 public record RootfsProgramRunner(
-    CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher)
-    implements ProgramRunner {
+    CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher) implements ProgramRunner {
   /// Programs that the rootfs must contain, because the sandbox uses them to apply limits, start
   /// the command and return its output files.
   private static final List<String> REQUIRED_PROGRAMS = List.of("sh", "env", "tar", "cp");

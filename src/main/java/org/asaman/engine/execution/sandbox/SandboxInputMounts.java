@@ -24,7 +24,8 @@ final class SandboxInputMounts {
 
   private final Path scratch;
 
-  SandboxInputMounts(CacheStore store, Map<Digest, LazilyCachedInputDirectory> lazyInputs, Path scratch) {
+  SandboxInputMounts(
+      CacheStore store, Map<Digest, LazilyCachedInputDirectory> lazyInputs, Path scratch) {
     this.store = store;
     this.lazyInputs = lazyInputs;
 

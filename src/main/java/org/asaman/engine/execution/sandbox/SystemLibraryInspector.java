@@ -91,7 +91,9 @@ public record SystemLibraryInspector(ProgramRunner programRunner) {
   /// [#toHostPath] has already resolved them.
   private Path resolveSymlinks(Path file) {
     // toRealPath fails for a missing file, so keep the original path in that case.
-    return programRunner.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;
+    return programRunner.isHost()
+        ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file)
+        : file;
   }
 
   private Optional<SystemPackage> findCondaOwner(String path) {

@@ -98,7 +98,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
 
   /// Detects the compilers installed on this machine, or returns the cached result. Searches the
   /// user's PATH for Rust, but only the system directories for other tools.
-  public static SystemToolchain detect(Map<String, String> environment, FileDependentResultCache cache) {
+  public static SystemToolchain detect(
+      Map<String, String> environment, FileDependentResultCache cache) {
     if (OperatingSystem.isWindows()) {
       return NONE; // asaman does not compile native code on Windows.
     }

@@ -64,7 +64,10 @@ public final class CacheCleaner {
   /// @param currentRunFinished true if this process no longer needs the cache. The cleaner may then
   ///   also evict the entries that this process used
   CacheCleaner(
-      Path root, PerRunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean currentRunFinished) {
+      Path root,
+      PerRunTempDirectory tempDirectory,
+      CacheUsageTracker usageTracker,
+      boolean currentRunFinished) {
     this.root = root;
     this.limitFile = root.resolve("limit");
     this.tempDirectory = tempDirectory;

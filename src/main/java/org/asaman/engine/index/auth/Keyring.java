@@ -74,7 +74,8 @@ public final class Keyring {
       if (!configuredIndex.name().isEmpty()
           && configuredIndex.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
         PackageManager.lockAdapters()
-            .forEach(adapter -> adapter.keyringService(configuredIndex.name()).ifPresent(services::add));
+            .forEach(
+                adapter -> adapter.keyringService(configuredIndex.name()).ifPresent(services::add));
       }
     }
     return findExecutable()

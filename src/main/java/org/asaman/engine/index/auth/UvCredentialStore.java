@@ -30,7 +30,9 @@ public final class UvCredentialStore {
             .environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
             .map(Path::of)
             .or(() ->
-                configReader.environmentVariable("HOME").map(home -> Path.of(home, ".local/share")));
+                configReader
+                    .environmentVariable("HOME")
+                    .map(home -> Path.of(home, ".local/share")));
     credentials =
         configReader
             .environmentVariable("UV_CREDENTIALS_DIR")

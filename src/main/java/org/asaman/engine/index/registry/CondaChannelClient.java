@@ -220,7 +220,8 @@ public final class CondaChannelClient {
               new Problem.IndexFailed(
                   displayUrl,
                   redactSecrets(failure.message()),
-                  error.getCause() instanceof IOException cause && NetworkErrorClassifier.isTransient(cause)
+                  error.getCause() instanceof IOException cause
+                          && NetworkErrorClassifier.isTransient(cause)
                       ? "check your network and --toolchain-mirror"
                       : failure.hint()));
       default -> error;

@@ -161,7 +161,8 @@ public record OciRegistryClient(
     } catch (IllegalArgumentException _) {
       // A malformed URL leads to the error below.
     }
-    throw NetworkErrorClassifier.requestError(registryUrl, "asks for a login at no safe address", "");
+    throw NetworkErrorClassifier.requestError(
+        registryUrl, "asks for a login at no safe address", "");
   }
 
   /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry
@@ -185,11 +186,13 @@ public record OciRegistryClient(
   /// Returns the raw body of a manifest or token response. Throws if it is missing or too large.
   private static byte[] readJsonBody(HttpResponse response) throws IOException {
     if (response.isNotFound()) {
-      throw NetworkErrorClassifier.requestError(response.url(), "has no such image", "check its name");
+      throw NetworkErrorClassifier.requestError(
+          response.url(), "has no such image", "check its name");
     }
     byte[] body = response.body().readNBytes(MAX_JSON_BYTES + 1);
     if (body.length > MAX_JSON_BYTES) {
-      throw NetworkErrorClassifier.requestError(response.url(), "sends more than any manifest has", "");
+      throw NetworkErrorClassifier.requestError(
+          response.url(), "sends more than any manifest has", "");
     }
     return body;
   }

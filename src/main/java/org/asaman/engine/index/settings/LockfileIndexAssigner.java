@@ -26,7 +26,8 @@ public final class LockfileIndexAssigner {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
           && configuredIndexes.stream()
               .noneMatch(configuredIndex ->
-                  configuredIndex.pins(requirement.name()) || configuredIndex.excludes(requirement.name()))) {
+                  configuredIndex.pins(requirement.name())
+                      || configuredIndex.excludes(requirement.name()))) {
         line.index()
             .ifPresent(index ->
                 indexesByPackage
@@ -38,7 +39,8 @@ public final class LockfileIndexAssigner {
         .map(configuredIndex ->
             configuredIndex.withPinnedPackages(
                 indexesByPackage.entrySet().stream()
-                    .filter(entry -> shouldPin(entry.getValue(), configuredIndex, configuredIndexes))
+                    .filter(
+                        entry -> shouldPin(entry.getValue(), configuredIndex, configuredIndexes))
                     .map(Map.Entry::getKey)
                     .toList()))
         .toList();
@@ -74,7 +76,8 @@ public final class LockfileIndexAssigner {
             > 1;
   }
 
-  private static boolean refersTo(LockedPackageIndex lockedIndex, ConfiguredPackageIndex configuredIndex) {
+  private static boolean refersTo(
+      LockedPackageIndex lockedIndex, ConfiguredPackageIndex configuredIndex) {
     return configuredIndex
         .index()
         .filter(index ->

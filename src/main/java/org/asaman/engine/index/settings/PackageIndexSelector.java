@@ -26,7 +26,8 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
 
   public List<IndexUrl> selectIndexes(ProjectName name, List<IndexUrl> generalIndexes) {
     List<IndexUrl> pinnedIndexes = pinnedIndexes(name);
-    List<IndexUrl> excludedIndexes = indexesMatching(configuredIndex -> configuredIndex.excludes(name));
+    List<IndexUrl> excludedIndexes =
+        indexesMatching(configuredIndex -> configuredIndex.excludes(name));
     return pinnedIndexes.isEmpty()
         ? generalIndexes.stream().filter(index -> !excludedIndexes.contains(index)).toList()
         : pinnedIndexes;
@@ -48,7 +49,9 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
   public IndexAuthPolicy authPolicyFor(URI url) {
     return configuredIndexes.stream()
         .filter(configuredIndex -> Urls.isBelow(url, rootUrl(configuredIndex)))
-        .max(Comparator.comparingInt(configuredIndex -> rootUrl(configuredIndex).getRawPath().length()))
+        .max(
+            Comparator.comparingInt(
+                configuredIndex -> rootUrl(configuredIndex).getRawPath().length()))
         .map(ConfiguredPackageIndex::authPolicy)
         .orElse(IndexAuthPolicy.DEFAULT);
   }
@@ -76,7 +79,9 @@ public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexe
     for (ConfiguredPackageIndex configuredIndex : configuredIndexes) {
       if (!configuredIndex.pinnedPackages().isEmpty()) {
         rules.add(
-            configuredIndex.index().orElseThrow() + " for " + describePackages(configuredIndex.pinnedPackages()));
+            configuredIndex.index().orElseThrow()
+                + " for "
+                + describePackages(configuredIndex.pinnedPackages()));
       }
       if (!configuredIndex.excludedPackages().isEmpty()) {
         rules.add(

@@ -21,7 +21,10 @@ public enum BuildLockCreatedBy {
   }
 
   static BuildLockCreatedBy parse(String text) {
-    return Stream.of(values()).filter(createdBy -> createdBy.text.equals(text)).findFirst().orElse(LOCK);
+    return Stream.of(values())
+        .filter(createdBy -> createdBy.text.equals(text))
+        .findFirst()
+        .orElse(LOCK);
   }
 
   @Override

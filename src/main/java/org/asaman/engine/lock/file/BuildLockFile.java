@@ -108,7 +108,9 @@ public final class BuildLockFile {
         ? FileAccessTracker.parseCached(
             file,
             PackageSelection.class,
-            () -> BuildLockHeader.parseSelection(file.toString(), ProjectDependencyFiles.readText(file)))
+            () ->
+                BuildLockHeader.parseSelection(
+                    file.toString(), ProjectDependencyFiles.readText(file)))
         : PackageSelection.DEFAULT;
   }
 

@@ -146,7 +146,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   /// Reads the build lock's entries for one Python version and platform.
   ///
   /// @param targetTable one `[[targets]]` table, or the whole file in the older format 1.0
-  private BuildLock readTarget(TomlTableReader targetTable, boolean fromSource, HermeticBuildRules rules) {
+  private BuildLock readTarget(
+      TomlTableReader targetTable, boolean fromSource, HermeticBuildRules rules) {
     TomlTableReader interpreter = targetTable.table("interpreter");
     BuildLockTomlSchema.rejectUnknownKeys(interpreter, BuildLockTomlSchema.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
@@ -217,7 +218,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   private static void requireBuildableFromSource(TomlTableReader targetTable, BuildLock lock) {
     for (Release release : lock.requirements().keySet()) {
       if (!lock.requirement(release).isBinaryAllowed() && !lock.packages().containsKey(release)) {
-        throw targetTable.error("packages", release + " has no package to be built from", RECREATE_HINT);
+        throw targetTable.error(
+            "packages", release + " has no package to be built from", RECREATE_HINT);
       }
     }
     List<Release> cycle = new BuildDependencyGraph(lock).findCycle();

@@ -90,7 +90,8 @@ public final class BuildLockWriter {
     if (!selection.options().isEmpty()) {
       // In the old lock format, write the `options` key as a TOML comment. Older asaman versions do
       // not know this key and would reject the file.
-      writeValue(hasTargets ? "options" : "# options", TomlValueFormatter.array(selection.options()));
+      writeValue(
+          hasTargets ? "options" : "# options", TomlValueFormatter.array(selection.options()));
     }
     return text.toString();
   }
@@ -156,7 +157,8 @@ public final class BuildLockWriter {
           .forEach(reason -> text.append("# With asaman's defaults. " + reason + "\n"));
       writeMultiline("settings", entry.settings(), TomlValueFormatter::string);
     }
-    writeMultilineIfAny("installer-settings", entry.installer().entries(), TomlValueFormatter::string);
+    writeMultilineIfAny(
+        "installer-settings", entry.installer().entries(), TomlValueFormatter::string);
     if (hasTargets) {
       lock.toolPins(entry)
           .forEach(pin ->

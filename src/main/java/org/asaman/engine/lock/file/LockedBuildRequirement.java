@@ -21,7 +21,9 @@ import org.asaman.formats.requirements.Release;
 /// @param prebuiltWheelReason why a prebuilt wheel may be used despite `--build-deps=source`, such
 ///   as `--allow-binary`; empty if the tool has no such exemption
 public record LockedBuildRequirement(
-    Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> prebuiltWheelReason) {
+    Release release,
+    List<DistributionFile> files,
+    Optional<BuildToolWheel.Origin> prebuiltWheelReason) {
 
   public LockedBuildRequirement {
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
@@ -93,7 +95,8 @@ public record LockedBuildRequirement(
                 newerFile.hashes().stream().map(Hash::toString).collect(Collectors.joining(", "))));
       }
     }
-    return new LockedBuildRequirement(release, List.copyOf(filesByName.values()), prebuiltWheelReason);
+    return new LockedBuildRequirement(
+        release, List.copyOf(filesByName.values()), prebuiltWheelReason);
   }
 
   public LockedBuildRequirement withPrebuiltWheelReason(Optional<BuildToolWheel.Origin> reason) {

@@ -87,7 +87,8 @@ public record PackageSelection(
             options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
         options.stream()
             .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))
-            .map(option -> OnlyBinaryOptionValue.parse(option.substring(ONLY_BINARY_PREFIX.length())))
+            .map(option ->
+                OnlyBinaryOptionValue.parse(option.substring(ONLY_BINARY_PREFIX.length())))
             .collect(Collectors.toCollection(TreeSet::new)),
         createdBy,
         Optional.empty());

@@ -85,7 +85,8 @@ public record ExpectedBuildInputs(
         line,
         entry
             .filter(_ -> line.isPresent())
-            .map(lockEntry -> new PinnedVersionsOrigin.Locked(pinFile, lock.orElseThrow(), lockEntry)),
+            .map(lockEntry ->
+                new PinnedVersionsOrigin.Locked(pinFile, lock.orElseThrow(), lockEntry)),
         installer);
   }
 
@@ -93,7 +94,10 @@ public record ExpectedBuildInputs(
   /// build lock in `folder`. If the wheel belongs to a different project, the result has no pinned
   /// versions.
   public static ExpectedBuildInputs forProjectFolder(
-      Path folder, WheelName wheel, Optional<BuildRecord> record, PackageManagerBuildConfig installer) {
+      Path folder,
+      WheelName wheel,
+      Optional<BuildRecord> record,
+      PackageManagerBuildConfig installer) {
     PinnedBuildInputsFile pinFile =
         PinnedBuildInputsFile.strict(
             BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK);

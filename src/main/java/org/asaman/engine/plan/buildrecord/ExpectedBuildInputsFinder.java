@@ -11,12 +11,12 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.ProjectPythonFinder;
+import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.VerificationPythonFinder;
-import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileFinder;
@@ -25,8 +25,8 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 
 /// Reads the user's lock files and requirements files to find out how a wheel should have been

@@ -29,6 +29,7 @@ final class PdmSettingsAdapter implements PackageManagerSettingsAdapter {
         PackageManagerConfigReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
     ignoredSettings.warnIfSet(
         resolution, "exclude-newer", UnsupportedSettingDetector.EXCLUDE_NEWER_HINT);
-    ignoredSettings.warnIfSet(resolution, "only-binary", UnsupportedSettingDetector.ONLY_BINARY_HINT);
+    ignoredSettings.warnIfSet(
+        resolution, "only-binary", UnsupportedSettingDetector.ONLY_BINARY_HINT);
   }
 }

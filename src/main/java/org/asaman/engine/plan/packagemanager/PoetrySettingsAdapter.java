@@ -48,9 +48,13 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
               "build-config-settings",
               "use config-settings of the package");
           ignoredSettings.warnIfSet(
-              file.tableAt("installer"), "only-binary", UnsupportedSettingDetector.ONLY_BINARY_HINT);
+              file.tableAt("installer"),
+              "only-binary",
+              UnsupportedSettingDetector.ONLY_BINARY_HINT);
           ignoredSettings.warnIfSet(
-              file.tableAt("solver"), "min-release-age", UnsupportedSettingDetector.EXCLUDE_NEWER_HINT);
+              file.tableAt("solver"),
+              "min-release-age",
+              UnsupportedSettingDetector.EXCLUDE_NEWER_HINT);
         });
   }
 }

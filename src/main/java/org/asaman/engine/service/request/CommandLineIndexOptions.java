@@ -7,8 +7,8 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
-import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.RequirementsFile;
 
@@ -63,7 +63,9 @@ public record CommandLineIndexOptions(
   /// come from the same indexes as sdists, but the user can set a separate index URL.
   public PackageIndexOptions forBuildRequirements(PackageIndexOptions sdistOptions) {
     return new PackageIndexOptions(
-        buildRequirementsIndexUrl.map(CommandLineIndexOptions::parseIndexUrl).or(sdistOptions::index),
+        buildRequirementsIndexUrl
+            .map(CommandLineIndexOptions::parseIndexUrl)
+            .or(sdistOptions::index),
         buildRequirementsIndexUrl.isPresent() ? List.of() : sdistOptions.extraIndexes(),
         sdistOptions.trustedHosts(),
         sdistOptions.noIndex(),

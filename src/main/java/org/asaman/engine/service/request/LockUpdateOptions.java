@@ -97,7 +97,8 @@ public record LockUpdateOptions(
                 sharedToolchain.spec().isBaseProgram(name)
                     || lock.packages().values().stream()
                         .anyMatch(
-                            new CondaPackageUpgradeFilter(Set.of(name), bundledLibraries, sharedToolchain)
+                            new CondaPackageUpgradeFilter(
+                                    Set.of(name), bundledLibraries, sharedToolchain)
                                 ::mayChange))
             .orElseGet(() -> lock.hasCondaPackage(name));
   }

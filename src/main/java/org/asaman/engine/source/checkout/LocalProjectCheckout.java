@@ -30,7 +30,8 @@ public final class LocalProjectCheckout {
   private final SourceTree files;
   private final List<GitWorkTree> workTrees;
 
-  private LocalProjectCheckout(CheckoutFileCollector collector, Path project, List<GitWorkTree> workTrees)
+  private LocalProjectCheckout(
+      CheckoutFileCollector collector, Path project, List<GitWorkTree> workTrees)
       throws IOException {
     this.root = collector.root();
     this.subdirectory = project.equals(root) ? "" : collector.relativePath(project);

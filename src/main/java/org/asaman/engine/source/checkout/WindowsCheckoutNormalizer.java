@@ -32,7 +32,8 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   }
 
   /// Adds a tracked regular file to `collector`, as git would have checked it out on Linux.
-  void addFile(String path, GitWorkTree.Entry entry, CheckoutFileCollector collector) throws IOException {
+  void addFile(String path, GitWorkTree.Entry entry, CheckoutFileCollector collector)
+      throws IOException {
     Path file = workTree.root().resolve(path);
     boolean executable = entry.mode().equals("100755");
     if (entry.mode().equals(SYMLINK_MODE)) {

@@ -3,8 +3,8 @@ package org.asaman.engine.source.crates;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// Generates a Cargo `config.toml` that points to the vendored crates and adds rustc flags. The
 /// file goes into a parent directory of the package's source.

@@ -23,8 +23,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// Vendors crates from git repositories, so that Cargo can build them offline.
 ///

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
 
 /// A commit in the user's local git repository.

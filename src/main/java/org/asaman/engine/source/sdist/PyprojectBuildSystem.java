@@ -78,7 +78,8 @@ public record PyprojectBuildSystem(
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(_, String location, String message)
           ? new AsamanException(
-              new Problem.BadArchive(displayPath.resolve(location).normalize().toString(), "", message),
+              new Problem.BadArchive(
+                  displayPath.resolve(location).normalize().toString(), "", message),
               e)
           : e;
     }

@@ -176,8 +176,10 @@ record CondaPackageCache(
   ///
   /// @param isSourcePatched true if asaman modifies the `.py` file. The outdated `.pyc` file is
   ///   then emptied, so that Python ignores it
-  private static void disableTimestampCheck(Path bytecode, boolean isSourcePatched) throws IOException {
-    byte[] content = isSourcePatched ? new byte[0] : Files.readAllBytes(requirePatchableSize(bytecode));
+  private static void disableTimestampCheck(Path bytecode, boolean isSourcePatched)
+      throws IOException {
+    byte[] content =
+        isSourcePatched ? new byte[0] : Files.readAllBytes(requirePatchableSize(bytecode));
     if (content.length > 4) {
       content[4] = 1;
     }

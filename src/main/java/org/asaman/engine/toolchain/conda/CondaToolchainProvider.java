@@ -29,8 +29,8 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
-import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -368,7 +368,11 @@ public final class CondaToolchainProvider {
   /// cached result does not expire.
   public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
     return query(
-        RattlerCondaClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
+        RattlerCondaClient.Task.LIBRARIES,
+        List.of(project.value()),
+        "",
+        cachePolicy,
+        lines -> lines);
   }
 
   /// Returns the pinned conda packages that nothing requires, directly or transitively.

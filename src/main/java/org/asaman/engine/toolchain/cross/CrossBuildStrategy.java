@@ -27,7 +27,8 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
   @Override
   public Stream<String> translateRequirement(
       LinuxTargetPlatform packagePlatform, String requirement, boolean isTool) {
-    CrossCompileCondaRequirements requirements = CrossCompileCondaRequirements.of(platform, requirement, isTool);
+    CrossCompileCondaRequirements requirements =
+        CrossCompileCondaRequirements.of(platform, requirement, isTool);
     return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuildHost())
         .stream();
   }

@@ -16,7 +16,8 @@ record CrossCompileCondaRequirements(List<String> forBuildHost, List<String> for
           "autoconf automake bison cmake flex git go libtool m4 make meson nasm ninja nodejs perl pkg-config swig"
               .split(" "));
 
-  static CrossCompileCondaRequirements of(LinuxTargetPlatform target, String requirement, boolean isTool) {
+  static CrossCompileCondaRequirements of(
+      LinuxTargetPlatform target, String requirement, boolean isTool) {
     String name = PackageBuildConfig.libraryName(requirement);
     String constraint = requirement.substring(name.length());
     String buildHostSuffix = LinuxTargetPlatform.BUILD_HOST.condaPackage("");

@@ -56,7 +56,9 @@ final class X86MachineCodeDetector {
     if (hasArm || forAnyPlatform) {
       x86Files.removeAll(sdistBinaries);
     }
-    return x86Files.stream().findFirst().map(name -> DisplayTextSanitizer.escape(name) + " is x86 code");
+    return x86Files.stream()
+        .findFirst()
+        .map(name -> DisplayTextSanitizer.escape(name) + " is x86 code");
   }
 
   /// Returns the architecture of an ELF file, or of the first x86 or Arm object in a static

@@ -19,8 +19,8 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.resource.ClasspathResources;
@@ -228,7 +228,8 @@ record PythonInterpreterInspector(
 
   private ChildProcess.ProcessResult runDescribeScript(
       Path program, PythonLdLibraryPath candidateLibraryPath) {
-    return new PythonInterpreterInspector(pathOrName, environment, programRunner, candidateLibraryPath)
+    return new PythonInterpreterInspector(
+            pathOrName, environment, programRunner, candidateLibraryPath)
         .runScript(program, "describe.py");
   }
 

@@ -108,8 +108,8 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
         && (Files.isDirectory(real)
             || FilePaths.module(String.valueOf(real.getFileName())).isPresent())
         && Stream.iterate(real, each -> !each.equals(folder), Path::getParent)
-            .noneMatch(
-                each -> isMadeByTools(each) || wheels.map(PathCanonicalizer::of).equals(Optional.of(each)));
+            .noneMatch(each ->
+                isMadeByTools(each) || wheels.map(PathCanonicalizer::of).equals(Optional.of(each)));
   }
 
   /// Whether its settings declare an entry point. One that code computes must name a module of the

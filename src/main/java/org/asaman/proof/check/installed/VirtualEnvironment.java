@@ -16,8 +16,8 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
@@ -166,7 +166,8 @@ public final class VirtualEnvironment {
         .origin()
         .flatMap(note ->
             note.resolveFolder(Path.of(""))
-                .map(folder -> new LocalProjectFolder(PathCanonicalizer.of(folder), note.editable())));
+                .map(folder ->
+                    new LocalProjectFolder(PathCanonicalizer.of(folder), note.editable())));
   }
 
   List<OwnProject> ownProjects() {
@@ -201,6 +202,8 @@ public final class VirtualEnvironment {
   /// A finding that shows the line at fault.
   Finding finding(Rule rule, String path, Optional<String> line) {
     return finding(rule, path)
-        .naming(line.map(text -> new Fact.AddedLine(DisplayTextSanitizer.truncate(text.strip(), 1000))));
+        .naming(
+            line.map(
+                text -> new Fact.AddedLine(DisplayTextSanitizer.truncate(text.strip(), 1000))));
   }
 }

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
-import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -181,10 +181,7 @@ final class RemoteWorkerProbeTest {
   void rejectsWorkerWhoseFilesDifferFromUploadedRootfs(@TempDir Path folder) throws Exception {
     requirements =
         new WorkerRequirements(
-            "/usr/bin/p0",
-            PythonLdLibraryPath.NONE,
-            List.of(),
-            Optional.of(createRootfs(folder)));
+            "/usr/bin/p0", PythonLdLibraryPath.NONE, List.of(), Optional.of(createRootfs(folder)));
     stubWorkerReport(
         "/tmp/asaman-workers", rootfsHashesJson("the worker's own"), /* network= */ false, "[]");
     assertThat(probeError())

@@ -145,7 +145,9 @@ class RootfsCacheTest {
   @Test
   void detectsTarChangeDespiteSameSizeAndMtime() throws Exception {
     Path tar = createTar();
-    assertThat(FileDependentResultCache.fingerprint(tar)).as("a file of this very moment").isEmpty();
+    assertThat(FileDependentResultCache.fingerprint(tar))
+        .as("a file of this very moment")
+        .isEmpty();
     Optional<Digest> originalFingerprint = awaitFingerprint(tar);
     FileTime modifiedTime = Files.getLastModifiedTime(tar);
     byte[] bytes = Files.readAllBytes(tar);
@@ -160,7 +162,8 @@ class RootfsCacheTest {
   /// because its timestamps cannot be trusted yet.
   private static Optional<Digest> awaitFingerprint(Path tar) throws Exception {
     Instant deadline = Instant.now().plusSeconds(10);
-    while (FileDependentResultCache.fingerprint(tar).isEmpty() && Instant.now().isBefore(deadline)) {
+    while (FileDependentResultCache.fingerprint(tar).isEmpty()
+        && Instant.now().isBefore(deadline)) {
       Thread.sleep(100);
     }
     assertThat(FileDependentResultCache.fingerprint(tar)).isPresent();

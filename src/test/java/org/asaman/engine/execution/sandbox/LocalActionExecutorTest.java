@@ -23,8 +23,8 @@ import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.remote.ActionResultCache;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
@@ -113,7 +113,11 @@ final class LocalActionExecutorTest {
   void passesSecretOnStdinWithoutWritingItToCache(SandboxKind kind) throws Exception {
     BuildActionResult result =
         execute(
-            kind, "tr a-z A-Z", Duration.ofSeconds(60), SandboxExecutionSettings.DEFAULT, "password\n");
+            kind,
+            "tr a-z A-Z",
+            Duration.ofSeconds(60),
+            SandboxExecutionSettings.DEFAULT,
+            "password\n");
     assertThat(readText(result.log())).isEqualTo("PASSWORD\n");
     try (Stream<Path> files = Files.walk(store.root())) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -24,11 +24,15 @@ class FileDependentResultCacheTest {
     }
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest originalDigest = FileDependentResultCache.backedBy(store).digest(file);
-      assertThat(store.read(FileDependentResultCache.put(file, store))).asString(UTF_8).isEqualTo("first");
+      assertThat(store.read(FileDependentResultCache.put(file, store)))
+          .asString(UTF_8)
+          .isEqualTo("first");
       assertThat(FileDependentResultCache.put(file, store)).isEqualTo(originalDigest);
 
       Files.delete(store.verifiedPath(originalDigest));
-      assertThat(store.read(FileDependentResultCache.put(file, store))).asString(UTF_8).isEqualTo("first");
+      assertThat(store.read(FileDependentResultCache.put(file, store)))
+          .asString(UTF_8)
+          .isEqualTo("first");
 
       assertThat(FileDependentResultCache.backedBy(store).digest(link)).isEqualTo(originalDigest);
       assertThatThrownBy(() -> FileDependentResultCache.put(link, store))
@@ -36,7 +40,9 @@ class FileDependentResultCacheTest {
 
       FileTime mtime = Files.getLastModifiedTime(file);
       Files.setLastModifiedTime(Files.writeString(file, "other"), mtime);
-      assertThat(store.read(FileDependentResultCache.put(file, store))).asString(UTF_8).isEqualTo("other");
+      assertThat(store.read(FileDependentResultCache.put(file, store)))
+          .asString(UTF_8)
+          .isEqualTo("other");
     }
   }
 }

@@ -164,14 +164,15 @@ final class CondaDependencyResolverTest {
   /// @param sourceFile a file to create in the sdist, such as `a.c`
   /// @param wheelPlatform the platform tag of a dummy wheel to publish with the sdist, or `""` for
   ///   no wheel
-  private List<String> resolvePins(String name, String sourceFile, String wheelPlatform, String settings)
-      throws IOException {
+  private List<String> resolvePins(
+      String name, String sourceFile, String wheelPlatform, String settings) throws IOException {
     Path sdist =
         new SdistBuilder(name, version)
             .file(sourceFile, "libraries = ['draw', 'bound', 'absent']")
             .write(folder);
     if (!wheelPlatform.isEmpty()) {
-      Files.createFile(folder.resolve(name + "-" + version + "-py3-none-" + wheelPlatform + ".whl"));
+      Files.createFile(
+          folder.resolve(name + "-" + version + "-py3-none-" + wheelPlatform + ".whl"));
     }
     Files.writeString(
         folder.resolve("pyproject.toml"), "[tool.asaman.packages." + name + "]\n" + settings);
@@ -416,7 +417,8 @@ final class CondaDependencyResolverTest {
 
   @ParameterizedTest
   @CsvSource({"a.py, ''", "tests/a.c, ''", "a.c, any"})
-  void pinsNoCompilersOrLibrariesForPurePythonPackage(String file, String platform) throws IOException {
+  void pinsNoCompilersOrLibrariesForPurePythonPackage(String file, String platform)
+      throws IOException {
     assertThat(resolvePins("bound", file, platform, "")).isEmpty();
   }
 
