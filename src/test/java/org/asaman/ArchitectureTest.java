@@ -26,11 +26,11 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.Main;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ProjectConfig;
@@ -166,7 +166,8 @@ class ArchitectureTest {
             ".*\\.sync\\.(plan\\.(SyncPlan|PlannedWheel|WheelReuseCheck)|render\\.GeneratedFiles)")
         .should()
         .dependOnClassesThat()
-        .belongToAnyOf(Files.class, BuildService.class, BuildPlanner.class, CacheStore.class)
+        .belongToAnyOf(
+            Files.class, WheelBuildService.class, BuildPlanner.class, DiskCacheStore.class)
         .check(CLASSES);
   }
 
@@ -199,7 +200,9 @@ class ArchitectureTest {
                 .get(ROOT + ".engine.service.BuildComponentFactory")
                 .getDirectDependenciesToSelf())
         .allMatch(use ->
-            use.getOriginClass().getName().matches(".*\\.(BuildService|BuildComponentFactory.*)"));
+            use.getOriginClass()
+                .getName()
+                .matches(".*\\.(WheelBuildService|BuildComponentFactory.*)"));
   }
 
   @Test

@@ -34,7 +34,7 @@ class PackageManagerNamesTest {
                   "Manifests",
                   "Project",
                   "StrayFile"),
-          "parses Poetry's constraint syntax", List.of("LegacyLockFileResolver"),
+          "parses Poetry's constraint syntax", List.of("OldLockDependencyWalker"),
           "recognizes the header of an exported requirements file", List.of("RequirementsReader"),
           "has examples in its help", List.of("ServeCommand"));
 

@@ -1,5 +1,5 @@
 /// Builds wheels from source. `service` takes a request, `plan` decides what to build, and `build`
 /// and `lock` carry out the plan. The other packages supply the sources, tools and sandboxes.
 ///
-/// Start at [org.asaman.engine.service.BuildService].
+/// Start at [org.asaman.engine.service.WheelBuildService].
 package org.asaman.engine;

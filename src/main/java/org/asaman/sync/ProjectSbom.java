@@ -5,8 +5,8 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
@@ -28,7 +28,7 @@ import org.asaman.sync.render.GeneratedFiles;
 /// @param pythons minor versions; empty for all of the lock
 /// @param platforms empty for all of the lock
 public record ProjectSbom(
-    BuildService engine,
+    WheelBuildService engine,
     ProgressListener listener,
     PackageInstallFilter part,
     List<String> pythons,
@@ -71,7 +71,7 @@ public record ProjectSbom(
   }
 
   private List<SyncTarget> targets(SyncPlan plan) {
-    LockOptions kind = plan.request().kind();
+    BuildLockOptions kind = plan.request().kind();
     throwUsageIf(
         !kind.minorVersions().containsAll(pythons) || !kind.platforms().containsAll(platforms),
         "your wheels are only for Python "

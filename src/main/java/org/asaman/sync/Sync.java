@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FolderLock;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -52,7 +52,7 @@ import org.asaman.sync.write.WriteStep;
 /// @param requests combines the command-line options with a project's settings
 /// @param command the command line, for hints that add an option to it
 public record Sync(
-    BuildService engine,
+    WheelBuildService engine,
     ProgressListener listener,
     Consumer<SyncChange> changes,
     boolean quiet,
@@ -142,7 +142,7 @@ public record Sync(
   }
 
   /// Reads and plans a project. Throws if the plan needs what `--locked` or `--no-build` forbids.
-  static SyncPlan plan(SyncRequest request, BuildService engine, ProgressListener listener)
+  static SyncPlan plan(SyncRequest request, WheelBuildService engine, ProgressListener listener)
       throws InterruptedException {
     BuildPlanner planner = engine.newPlanner(request.build(), listener);
     SyncProject project =
@@ -187,7 +187,7 @@ public record Sync(
             .distinct()
             .sorted()
             .collect(Collectors.joining(", "));
-    LockOptions kind = plan.request().kind();
+    BuildLockOptions kind = plan.request().kind();
     return ProblemFormatter.pluralize(wheels.size(), "wheel")
         + " for Python "
         + String.join(", ", kind.minorVersions())

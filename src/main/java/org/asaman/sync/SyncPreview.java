@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.LockUpdater;
@@ -44,9 +44,10 @@ public record SyncPreview(
     Optional<Path> verifiedFile,
     Optional<Path> environment) {
 
-  public static SyncPreview of(SyncRequest options, BuildService engine, ProgressListener progress)
+  public static SyncPreview of(
+      SyncRequest options, WheelBuildService engine, ProgressListener progress)
       throws InterruptedException {
-    ProgressListener listener = BuildService.deduplicateMessages(progress);
+    ProgressListener listener = WheelBuildService.deduplicateMessages(progress);
     SyncPlan plan = Sync.plan(options, engine, listener);
     Optional<BuildLockDiff> upgrade = Optional.empty();
     if (options.upgrade().isUpgrade()) {
@@ -60,7 +61,7 @@ public record SyncPreview(
   private static SyncPreview of(
       SyncPlan plan,
       Optional<BuildLockDiff> upgrade,
-      BuildService engine,
+      WheelBuildService engine,
       ProgressListener listener) {
     SyncProject project = plan.project();
     SyncRequest request = plan.request();

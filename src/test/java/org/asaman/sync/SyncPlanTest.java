@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.lock.file.BuildLockCreatedBy;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.lock.file.LockfileCreatorCommand;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
@@ -76,7 +76,8 @@ final class SyncPlanTest {
         options.apply(
             BuildRequest.of(project.input(), project.output())
                 .withPackages(project.storedChoice()));
-    try (BuildService service = new BuildService(cache, "asaman", Needed.uv(), System.getenv())) {
+    try (WheelBuildService service =
+        new WheelBuildService(cache, "asaman", Needed.uv(), System.getenv())) {
       return SyncPreview.of(
           SyncRequest.of(
               project, build, locked ? SyncRequest.Mode.LOCKED : SyncRequest.Mode.DEFAULT),
@@ -154,7 +155,7 @@ final class SyncPlanTest {
   @Test
   void aLockWhoseTableIsGoneChoosesNothing() throws Exception {
     edit(SETTINGS, TABLE, "");
-    edit(LOCK, "asaman sync", BuildLockCreatedBy.SYNC.toString());
+    edit(LOCK, "asaman sync", LockfileCreatorCommand.SYNC.toString());
     append(".python-version", "3.12\n");
     assertThat(plan().keep()).doesNotContain("closed==1.0", "driver==1.0", "old==1.0");
     lockedFails(SETTINGS);

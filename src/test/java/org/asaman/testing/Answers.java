@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.process.ProgramRunner;
@@ -33,7 +33,7 @@ public final class Answers {
     Map<String, String> common = new HashMap<>(environment);
     common.remove("PIP_INDEX_URL");
     Map<Path, byte[]> files = KNOWN.computeIfAbsent(common, Answers::ask);
-    CacheStore.open(store).close();
+    DiskCacheStore.open(store).close();
     files.forEach((name, content) -> {
       try {
         Path file = store.resolve(PART).resolve(name);
@@ -49,7 +49,7 @@ public final class Answers {
     try {
       Path folder = Files.createTempDirectory("answers");
       try {
-        try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+        try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
           FileDependentResultCache files = FileDependentResultCache.backedBy(store);
           var _ = PythonInterpreter.probe("python3", environment, ProgramRunner.HOST, files);
           PythonDiscoveryTestHelper.probeAll(environment, files);

@@ -10,7 +10,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
@@ -24,7 +24,7 @@ record Downloads(
     Catalogue catalogue,
     ServePolicy policy,
     PackageIndexClient index,
-    CacheStore store,
+    DiskCacheStore store,
     Wheels wheels,
     Log log,
     Map<Digest, Path> checked) {

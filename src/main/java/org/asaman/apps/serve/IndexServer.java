@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -77,7 +77,7 @@ public final class IndexServer implements AutoCloseable {
       Wheels wheels,
       Jobs verifier,
       PackageIndexClient index,
-      CacheStore store,
+      DiskCacheStore store,
       Path evidence,
       String program,
       int jobs,
@@ -249,7 +249,7 @@ public final class IndexServer implements AutoCloseable {
   }
 
   /// Looks for new releases of all that is known.
-  private void watch(CacheStore store, Log log) {
+  private void watch(DiskCacheStore store, Log log) {
     try {
       while (true) {
         Thread.sleep(WATCH);

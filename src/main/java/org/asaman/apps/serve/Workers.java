@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
@@ -30,7 +30,7 @@ final class Workers implements AutoCloseable {
 
   private final Wheels wheels;
   private final Jobs verifier;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Log log;
   private final List<Thread> threads = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
@@ -38,7 +38,7 @@ final class Workers implements AutoCloseable {
   /// An interruption alone may get lost in a library.
   private volatile boolean ended;
 
-  Workers(Wheels wheels, Jobs verifier, CacheStore store, Log log, int count) {
+  Workers(Wheels wheels, Jobs verifier, DiskCacheStore store, Log log, int count) {
     this.wheels = wheels;
     this.verifier = verifier;
     this.store = store;

@@ -130,9 +130,11 @@ public record DistributionFile(
     return allowedHashes.isEmpty() || hashes.stream().anyMatch(allowedHashes::contains);
   }
 
-  /// Returns true if this file might match one of the allowed hashes, without downloading it. A
-  /// hash counts as a possible match if the index lists that hash, or has no hash of the same
-  /// algorithm to compare with.
+  /// Returns true if this file might have one of the allowed hashes. Does not download the file,
+  /// but looks at the hashes that the package index lists for it.
+  ///
+  /// An allowed hash that cannot be compared counts as a match. An example is a SHA-512 hash when
+  /// the index lists only a SHA-256.
   public boolean mayHaveAnyHash(List<Hash> allowedHashes) {
     for (Hash hash : allowedHashes) {
       if (hashes.contains(hash) || !hasHashAlgorithm(hash.algorithm())) {
@@ -142,9 +144,10 @@ public record DistributionFile(
     return allowedHashes.isEmpty();
   }
 
-  /// Returns true if the requirement allows this file. A requirement from a lock file such as
-  /// `uv.lock` lists the allowed files by name. Other requirements are matched by hash, as far as
-  /// this file's hashes are known.
+  /// Returns true if the requirement allows this file.
+  ///
+  /// A requirement from a lock file such as `uv.lock` lists the allowed files by name. Any other
+  /// requirement allows this file unless their hashes are known to differ.
   public boolean isPermittedBy(RequirementLine requirement) {
     return requirement.files().isEmpty()
         ? mayHaveAnyHash(requirement.hashes())

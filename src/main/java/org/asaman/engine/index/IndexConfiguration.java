@@ -148,8 +148,11 @@ public record IndexConfiguration(
         || ServerCertificateVerifier.isTrustedHost(trustedHosts, url.getHost(), Urls.port(url));
   }
 
-  /// Returns a copy with `url` added to the indexes, if it is an HTTP(S) URL. Requests to an index
-  /// carry the user's credentials, so pass only URLs that the user configured.
+  /// Returns a copy with `url` as an additional package index. A URL that is not HTTP(S) is
+  /// ignored.
+  ///
+  /// Pass only URLs that the user configured, because asaman sends the user's credentials to
+  /// indexes.
   public IndexConfiguration withAdditionalIndex(URI url) {
     return withRouting(
         Stream.concat(

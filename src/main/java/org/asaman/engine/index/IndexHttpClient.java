@@ -46,8 +46,8 @@ public final class IndexHttpClient {
       return ResponseBodyStream.TimeLimit.INDEX_PAGE;
     }
 
-    /// Returns true to receive an HTTP error, such as 403, in [#read]. By default the client treats
-    /// the error as a failed request.
+    /// Returns true if a response with this HTTP error status, such as 403, should be passed to
+    /// [#read]. By default, the client treats such a response as a failed request.
     default boolean handlesStatus(int status) {
       return false;
     }
@@ -60,8 +60,8 @@ public final class IndexHttpClient {
       return false;
     }
 
-    /// Converts the HTTP response to a result. Throw an `IOException` only for a transient error,
-    /// because the client then retries the request.
+    /// Converts the HTTP response to a result. An `IOException` makes the client retry the request,
+    /// so implementations should throw it only for transient errors.
     T read(HttpResponse response) throws IOException;
   }
 
@@ -81,8 +81,10 @@ public final class IndexHttpClient {
     this(configuration, environment, backoff, defaultHeaders, url -> url);
   }
 
-  /// @param addToken adds an access token to a URL. It is applied before each request, including
-  ///   after a redirect
+  /// Creates a client that can send an access token as part of the URL.
+  ///
+  /// @param addToken adds the token to a URL. It is called before each request, including after a
+  ///   redirect
   IndexHttpClient(
       IndexConfiguration configuration,
       Map<String, String> environment,
@@ -111,8 +113,10 @@ public final class IndexHttpClient {
         requestUrl -> authorization.filter(_ -> Urls.origin(requestUrl).equals(Urls.origin(url))));
   }
 
-  /// @param authorizer returns the `Authorization` header to send to a given URL. It is called
-  ///   again after each redirect
+  /// Fetches a URL, and retries after transient network errors.
+  ///
+  /// @param authorizer returns the `Authorization` header for a URL. This function is called again
+  ///   after each redirect
   private <T> T getWithRetries(
       URI url, Request<T> request, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
@@ -141,10 +145,12 @@ public final class IndexHttpClient {
     }
   }
 
-  /// Fetches an index page or a `--find-links` page. Its links and hashes will be trusted, so plain
-  /// HTTP is rejected as in pip, except for localhost or a `--trusted-host`.
+  /// Fetches an index page or a `--find-links` page.
+  ///
+  /// Rejects plain HTTP, because asaman relies on the page's links and hashes. As in pip, localhost
+  /// and `--trusted-host` hosts are exempt.
   Optional<IndexPageReader.Listing> fetchPage(URI url) {
-    return fetchPage(url, new IndexPageReader(FilenameVersionFilter.ALL, Map.of()), () -> false);
+    return fetchPage(url, new IndexPageReader(IndexPageVersionFilter.ALL, Map.of()), () -> false);
   }
 
   /// Fetches and parses an index page. Returns empty if the page does not exist.
@@ -165,7 +171,7 @@ public final class IndexHttpClient {
   /// so the caller must check downloads against hashes that it already knows.
   Optional<IndexPageReader.Listing> fetchUntrustedPage(URI url, int maxBytes) {
     return requestPage(
-        url, new IndexPageReader(FilenameVersionFilter.ALL, Map.of(), maxBytes), () -> true);
+        url, new IndexPageReader(IndexPageVersionFilter.ALL, Map.of(), maxBytes), () -> true);
   }
 
   private Optional<IndexPageReader.Listing> requestPage(
@@ -284,11 +290,11 @@ public final class IndexHttpClient {
         originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
   }
 
-  /// Returns true if the whole index denies access, rather than only one project's page.
+  /// Returns true if access is denied to the whole index, and not just to one project's page.
   ///
   /// Requests the index's root page, and looks for HTTP 401 or 403. If the user has credentials for
-  /// the index, every status except 200 counts as denied, because only a readable page proves that
-  /// they work.
+  /// the index, only HTTP 200 proves that the credentials work, so any other status counts as
+  /// denied.
   private boolean isWholeIndexForbidden(URI pageUrl) {
     URI rootUrl = credentials.indexUrlFor(pageUrl);
     try {

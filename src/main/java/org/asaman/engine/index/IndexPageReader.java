@@ -38,13 +38,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Requests and parses a project's page on a package index (the Simple Repository API). Supports
-/// JSON (PEP 691, with PEP 592, 700, 740 and 792), HTML (PEP 503 and 629), and plain `--find-links`
-/// pages. The result is empty if the page does not exist.
+/// Requests and parses a project's page on a package index (the Simple Repository API). The result
+/// is empty if the page does not exist. Supported formats:
+/// - JSON (PEP 691), with the fields added by PEPs 592, 700, 740 and 792
+/// - HTML (PEPs 503 and 629)
+/// - plain `--find-links` pages
 ///
 /// Unknown fields are ignored, and entries without a file name or URL are skipped.
 record IndexPageReader(
-    FilenameVersionFilter versionFilter, Map<String, String> conditionalHeaders, int maxBytes)
+    IndexPageVersionFilter versionFilter, Map<String, String> conditionalHeaders, int maxBytes)
     implements IndexHttpClient.Request<Optional<IndexPageReader.Listing>> {
   /// The files and project status on one index page.
   ///
@@ -73,7 +75,7 @@ record IndexPageReader(
   private static final ObjectReader SUBTREE_READER =
       JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  IndexPageReader(FilenameVersionFilter versionFilter, Map<String, String> conditionalHeaders) {
+  IndexPageReader(IndexPageVersionFilter versionFilter, Map<String, String> conditionalHeaders) {
     this(versionFilter, conditionalHeaders, MAX_PAGE_BYTES);
   }
 
@@ -131,7 +133,7 @@ record IndexPageReader(
               versionFilter.matchesAny(listing.files())
                   ? listing
                   : parsePage(
-                      response.url(), body, mediaType, contentType, FilenameVersionFilter.ALL),
+                      response.url(), body, mediaType, contentType, IndexPageVersionFilter.ALL),
               response));
     } catch (IllegalArgumentException | JacksonException e) {
       String reason = e instanceof JacksonException ? "not JSON" : e.getMessage();
@@ -145,7 +147,7 @@ record IndexPageReader(
       byte[] body,
       String mediaType,
       String contentType,
-      FilenameVersionFilter versionFilter)
+      IndexPageVersionFilter versionFilter)
       throws IOException {
     return mediaType.endsWith("json")
         ? parseJson(pageUrl, body, versionFilter)
@@ -174,7 +176,7 @@ record IndexPageReader(
   }
 
   private static Listing parseHtml(
-      URI pageUrl, byte[] body, @Nullable String charset, FilenameVersionFilter versionFilter)
+      URI pageUrl, byte[] body, @Nullable String charset, IndexPageVersionFilter versionFilter)
       throws IOException {
     Document document = Jsoup.parse(new ByteArrayInputStream(body), charset, "");
     Element version = document.selectFirst("meta[name=pypi:repository-version]");
@@ -188,7 +190,7 @@ record IndexPageReader(
         document.select("a[href]").stream()
             .filter(link ->
                 !versionFilter.skips(
-                    FilenameVersionFilter.filenameFromUrl(link.attr("href")), link.attr("href")))
+                    IndexPageVersionFilter.filenameFromUrl(link.attr("href")), link.attr("href")))
             .flatMap(link -> parseHtmlLink(baseUrl, link))
             .toList(),
         parseStatus(
@@ -253,7 +255,7 @@ record IndexPageReader(
 
   /// Parses a JSON index page, dropping the files of unneeded versions while reading. This keeps
   /// memory use low for projects with thousands of files.
-  private static JsonNode readFilteredTree(byte[] body, FilenameVersionFilter versionFilter) {
+  private static JsonNode readFilteredTree(byte[] body, IndexPageVersionFilter versionFilter) {
     ObjectNode page = JsonMapper.shared().createObjectNode();
     try (JsonParser parser = SUBTREE_READER.createParser(body)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -280,7 +282,7 @@ record IndexPageReader(
     return page;
   }
 
-  private static Listing parseJson(URI pageUrl, byte[] body, FilenameVersionFilter versionFilter) {
+  private static Listing parseJson(URI pageUrl, byte[] body, IndexPageVersionFilter versionFilter) {
     JsonNode json = readFilteredTree(body, versionFilter);
     requireSupportedVersion(json.path("meta").path("api-version").asString("1.0"));
     if (!json.path("files").isArray()) {

@@ -4,7 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// A proxy on localhost that presents all configured indexes to uv as a single index. This way
 /// asaman, rather than uv, chooses the index and the credentials for each package.
-public record IndexProxyServer(PackageIndexClient index, CacheStore store) {
+public record IndexProxyServer(PackageIndexClient index, DiskCacheStore store) {
   public LoopbackServer start() {
     return new LoopbackServer("uv", (path, exchange) -> handleRequest(path.split("/"), exchange));
   }

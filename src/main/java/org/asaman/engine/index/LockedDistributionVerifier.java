@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -31,13 +31,14 @@ public final class LockedDistributionVerifier {
   private static final String INDEX_HINT =
       "name the index or folder that has it with --index-url or --find-links";
 
-  /// Replaces the index URL in a cache key, to record that a file was found on some index. Runs
-  /// with `--no-index` rely on this cache entry, because they cannot query an index.
+  /// A placeholder for the index URL in a cache key. Such a cache entry means "this file was found
+  /// on some index". Runs with `--no-index` rely on these entries, because they cannot query an
+  /// index.
   private static final String ANY_INDEX = "";
 
   private static final String NO_UPLOAD_TIME = "none";
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PackageIndexClient index;
   private final ProgressListener listener;
   private final ComputeOnceMap<Pin, Pin> checkedPins = new ComputeOnceMap<>();
@@ -49,7 +50,7 @@ public final class LockedDistributionVerifier {
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   public LockedDistributionVerifier(
-      CacheStore store, PackageIndexClient index, ProgressListener listener) {
+      DiskCacheStore store, PackageIndexClient index, ProgressListener listener) {
     this.store = store;
     this.index = index;
     this.listener = listener;
@@ -78,11 +79,12 @@ public final class LockedDistributionVerifier {
     }
   }
 
-  /// Throws if a pinned wheel or sdist is not among the files that the index lists for its release.
+  /// Throws if the package index does not list a pinned wheel or sdist.
   ///
-  /// If the pin has a download URL, two cases cause only a warning. Either the index is down and
-  /// the pin file is not `strict`, or the whole release is missing and the URL passes
-  /// [#requireSameOriginAsIndex].
+  /// If the pin has a download URL, two cases give a warning instead:
+  /// - The index is down. This is still an error in strict mode, which `asaman verify` uses.
+  /// - The index lacks the whole release, but the URL is on the same server as the project's other
+  ///   files.
   ///
   /// Skips files in an offline bundle, because `asaman bundle` has already checked them.
   public void requireListed(Pin pin) {
@@ -151,12 +153,12 @@ public final class LockedDistributionVerifier {
     warnUnconfirmed(pin);
   }
 
-  /// Asks the package index when a wheel or sdist was uploaded. The time in the lock file is
-  /// ignored, because it could be forged.
+  /// Asks the package index when a wheel or sdist was uploaded. Ignores the upload time saved in
+  /// `pinFile`, which could be forged.
   ///
-  /// Returns empty if the time is unknown, as for files from `--bundle` or `--find-links`.
+  /// Returns empty if the time is unknown, for example for files from `--bundle` or `--find-links`.
   ///
-  /// @param filename the file to look up. If empty, the release's oldest file is used
+  /// @param filename the wheel or sdist to look up, or empty for the release's oldest file
   public Optional<Instant> findUploadTime(
       PinnedBuildInputsFile pinFile, Release release, Optional<String> filename) {
     if (pinFile.kind() == PinnedBuildInputsFile.Kind.BUNDLE) {
@@ -231,11 +233,11 @@ public final class LockedDistributionVerifier {
                     FileHasher.hashFile(store.verifiedPath(digest), FileHasher.ALGORITHMS)));
   }
 
-  /// Throws unless a pinned file's URL is on the same server as the project's other files. `asaman
-  /// verify` also checks that the file can still be downloaded.
+  /// Checks that a pinned URL points to a server that the index uses for the same package. `asaman
+  /// verify` also checks that the URL can still be downloaded.
   ///
-  /// This is the fallback check for a version that the index does not list. The version may have
-  /// been deleted, or an attacker may have added it to the lock file.
+  /// This is the fallback check for a pinned version that the index does not list. The version may
+  /// have been deleted from the index, or an attacker may have added it to asaman's lock file.
   private void requireSameOriginAsIndex(Pin pin, List<DistributionFile> indexFiles) {
     URI url = PackageIndexClient.urlForLock(pin.url().orElseThrow());
     boolean hasSameOrigin =

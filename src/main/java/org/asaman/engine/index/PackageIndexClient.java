@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -58,7 +58,7 @@ public final class PackageIndexClient {
       new ConcurrentHashMap<>();
   private final Optional<String> offlineLocation;
   private final PerKeyMutex<ProjectName> fetchLocks = new PerKeyMutex<>();
-  private final Map<ProjectName, FilenameVersionFilter> versionFilters = new ConcurrentHashMap<>();
+  private final Map<ProjectName, IndexPageVersionFilter> versionFilters = new ConcurrentHashMap<>();
   private final Map<ProjectName, Map<String, String>> conditionalHeaders =
       new ConcurrentHashMap<>();
   private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectPage>>> pageCache;
@@ -67,8 +67,8 @@ public final class PackageIndexClient {
 
   /// Creates a client that loads pip's configuration on first use.
   ///
-  /// @param configuration supplies pip's configuration. The caller must merge the given index
-  ///   options into it
+  /// @param configuration supplies pip's configuration, which must already include the values in
+  ///   `options`
   public PackageIndexClient(
       PackageIndexOptions options,
       Supplier<IndexConfiguration> configuration,
@@ -187,8 +187,8 @@ public final class PackageIndexClient {
       try {
         Optional<IndexProjectPage> _ = freshPage.get();
       } catch (MachineSetupException e) {
-        // When asaman runs as a server, a MachineSetupException (such as expired credentials) shuts
-        // it down. Unwrap the exception, so that only this request fails.
+        // Throw the wrapped error (such as expired credentials), so that only this request fails.
+        // Rethrowing the MachineSetupException would shut down the whole asaman server.
         throw e.error();
       }
       pageCache.put(name, freshPage);
@@ -207,8 +207,8 @@ public final class PackageIndexClient {
         });
   }
 
-  /// Returns the files of every version of a project, from all indexes. As a side effect, removes
-  /// any version filter that was set for the project.
+  /// Returns the files of every version of a project, from all indexes. If [#filterToReleases] has
+  /// limited the project to certain versions, that limit is removed for later calls too.
   public List<DistributionFile> listFilesUnfiltered(ProjectName name) {
     if (versionFilters.remove(name) != null) {
       pageCache.remove(name);
@@ -218,18 +218,21 @@ public final class PackageIndexClient {
   }
 
   /// Returns headers such as `If-None-Match` for a project's index page. A later run can send them
-  /// to check whether the page has changed. The map is empty if the project's files come from more
-  /// than one place.
+  /// to check whether the page has changed.
+  ///
+  /// The map is empty if the project's files can also come from another index or from
+  /// `--find-links`.
   public Map<String, String> conditionalHeaders(ProjectName name) {
     return findSoleIndex(name)
         .map(_ -> conditionalHeaders.getOrDefault(name, Map.of()))
         .orElse(Map.of());
   }
 
-  /// Returns true if a project's index page has not changed since an earlier run (HTTP 304). If it
-  /// has changed, the new page is cached in memory.
+  /// Returns true if the index confirms (HTTP 304) that a project's page is the same as in an
+  /// earlier run. If the index sends a new page instead, caches that page in memory.
   ///
-  /// @param previousHeaders headers such as `If-None-Match`, saved from [#conditionalHeaders]
+  /// @param previousHeaders the conditional request headers that the earlier run saved, such as
+  ///   `If-None-Match`
   public boolean isPageUnchanged(ProjectName name, Map<String, String> previousHeaders) {
     Optional<IndexUrl> soleIndex =
         findSoleIndex(name).filter(_ -> !previousHeaders.isEmpty() && !pageCache.containsKey(name));
@@ -264,14 +267,14 @@ public final class PackageIndexClient {
         .findFirst();
   }
 
-  /// Tells this client that only the given versions of these projects are needed. The client may
-  /// then skip other versions when it parses an index page, which saves time and memory.
+  /// Tells this client which versions of each project in `releases` are needed. The client may then
+  /// skip the other versions on that project's index page, which saves time and memory.
   public void filterToReleases(List<Release> releases) {
     releases.stream()
         .collect(
             Collectors.groupingBy(
                 Release::name, Collectors.mapping(Release::version, Collectors.toList())))
-        .forEach((name, versions) -> versionFilters.put(name, FilenameVersionFilter.of(versions)));
+        .forEach((name, versions) -> versionFilters.put(name, IndexPageVersionFilter.of(versions)));
   }
 
   /// Discards all cached project pages.
@@ -284,11 +287,11 @@ public final class PackageIndexClient {
   /// Downloads a file into the cache, and verifies it against the size and hashes on the index
   /// page.
   ///
-  /// Reuses earlier downloads, but never locally built files. Only a download proves that the index
-  /// really serves the file.
+  /// Skips the download if the file was downloaded before. A locally built file with the same hash
+  /// is never reused, because it does not prove that the index serves the file.
   ///
-  /// @param expectedHashes if not empty, the file must also match one of these
-  public Digest download(DistributionFile file, List<Hash> expectedHashes, CacheStore store) {
+  /// @param expectedHashes if not empty, the file must also match one of these hashes
+  public Digest download(DistributionFile file, List<Hash> expectedHashes, DiskCacheStore store) {
     Optional<Digest> cachedDigest =
         file.hashes().stream().flatMap(hash -> store.findBySha256(hash.hex()).stream()).findFirst();
     if (cachedDigest.isPresent()) {
@@ -318,7 +321,7 @@ public final class PackageIndexClient {
 
   /// Returns the names of the files inside a wheel, or empty if they cannot be read. The result is
   /// unverified: usually only the end of the wheel is downloaded, so its hash cannot be checked.
-  public Optional<List<String>> listWheelEntries(DistributionFile wheel, CacheStore store) {
+  public Optional<List<String>> listWheelEntries(DistributionFile wheel, DiskCacheStore store) {
     Optional<Digest> cachedDigest = wheel.sha256().flatMap(store::findBySha256);
     if (cachedDigest.isPresent()) {
       return ZipArchive.listFileNames(store.verifiedPath(cachedDigest.get()));
@@ -346,7 +349,7 @@ public final class PackageIndexClient {
 
   /// Downloads a file that a lock file pins by URL and hash. If the URL fails, looks for the same
   /// file in `--find-links` and on the index. All pinned hashes must match.
-  public Digest downloadPinned(ProjectName project, DistributionFile file, CacheStore store) {
+  public Digest downloadPinned(ProjectName project, DistributionFile file, DiskCacheStore store) {
     try {
       return download(file, file.hashes(), store);
     } catch (AsamanException e) {
@@ -375,8 +378,8 @@ public final class PackageIndexClient {
   /// Finds the current URL of a file pinned in a lock file. Searches `--find-links` first, then the
   /// index. Returns empty if the file is not found or the search fails.
   public Optional<DistributionFile> locateFile(ProjectName project, DistributionFile pinnedFile) {
-    // Ignore errors from this search. If it follows a failed download, the user should see the
-    // download's error instead.
+    // Ignore search errors. This method may be called after a download has failed, and a search
+    // error must not hide the download's error from the user.
     return ExceptionTranslator.tryFind(() ->
         findMatchingFile(listFindLinksFiles(project), pinnedFile)
             .or(() ->
@@ -436,7 +439,7 @@ public final class PackageIndexClient {
   /// @param openOutput opens the stream when the first bytes arrive. If the download breaks off,
   ///   the stream is left open
   public void streamAndCache(
-      DistributionFile file, Supplier<OutputStream> openOutput, CacheStore store) {
+      DistributionFile file, Supplier<OutputStream> openOutput, DiskCacheStore store) {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
       httpClient
@@ -526,10 +529,11 @@ public final class PackageIndexClient {
     return Urls.isFile(url) ? Optional.empty() : Optional.of(URI.create(Urls.redact(url)));
   }
 
-  /// Returns `url` if it is an HTTPS URL of a remote host, and a dummy URL otherwise. This stops
-  /// untrusted input from making asaman read local files or contact localhost.
+  /// Returns `url` if it is an HTTPS URL of a remote host, and a placeholder URL otherwise. This
+  /// stops untrusted input from making asaman read local files or contact localhost.
   ///
-  /// Given the dummy URL, [#downloadPinned] searches the index for the file's hash instead.
+  /// A file with the placeholder URL can still be downloaded: [#downloadPinned] looks it up on the
+  /// package index by its hash.
   public static URI sanitizeUntrustedUrl(Optional<URI> url) {
     return url.filter(Urls::isRemoteHttps).orElse(PLACEHOLDER_URL);
   }
@@ -644,7 +648,7 @@ public final class PackageIndexClient {
         .fetchPage(
             pageUrl,
             new IndexPageReader(
-                versionFilters.getOrDefault(name, FilenameVersionFilter.ALL), requestHeaders),
+                versionFilters.getOrDefault(name, IndexPageVersionFilter.ALL), requestHeaders),
             () -> uses403ForMissingProjects(index, name));
   }
 
@@ -658,11 +662,12 @@ public final class PackageIndexClient {
     return configuration.get().indexSelector().selectIndexes(name, configuration.get().indexes());
   }
 
-  /// Guesses whether a 403 from this index means "no such project", as on S3, rather than "bad
-  /// credentials".
+  /// Guesses whether this index answers HTTP 403 for a missing project, as S3 does. Normally, 403
+  /// means that the credentials are wrong.
   ///
-  /// Returns true if the index's root page is readable, which shows that access works. Also returns
-  /// true if the request was anonymous and there are other indexes to try.
+  /// Returns true in either of these cases:
+  /// - The index's root page is readable, so asaman does have access.
+  /// - asaman sends no credentials to this index, and has other indexes to try.
   private boolean uses403ForMissingProjects(IndexUrl index, ProjectName name) {
     // Ignore errors from this extra request, so that the user sees the original 403 error.
     return ExceptionTranslator.tryGet(() ->

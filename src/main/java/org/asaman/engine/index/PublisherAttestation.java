@@ -60,8 +60,9 @@ public record PublisherAttestation(
 
   /// Returns true if `file` is the only file that an attestation covers.
   ///
-  /// Compares SHA-256 hashes, because an uploader could change the spelling of a file name to make
-  /// asaman overlook the attestation. Falls back to the name only if the index lists no SHA-256.
+  /// The file is identified by its SHA-256, or by its name if the index lists no SHA-256. The hash
+  /// is safer, because an uploader could spell the name differently to make asaman overlook the
+  /// attestation.
   ///
   /// @param statement the attestation's JSON payload, in Base64
   private static boolean hasSubject(String statement, DistributionFile file) {

@@ -90,7 +90,8 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
-  /// Remembers the HTTP status code. Returns false to leave error handling to the HTTP client.
+  /// Only records the HTTP status code. Always returns false, so that the HTTP client handles error
+  /// statuses as usual.
   @Override
   public boolean handlesStatus(int status) {
     lastStatus = status;

@@ -45,9 +45,8 @@ public record SdistCandidate(ProjectName project, Version version, DistributionF
     return SUFFIXES.indexOf(findSuffix(file.filename()).orElseThrow());
   }
 
-  /// Returns the sdist's file name with a normalized project name and version, such as
-  /// `foo_bar-1.0.tar.gz` for `Foo.Bar-v1.0.tar.gz`. Only the suffix is copied from the name on the
-  /// index.
+  /// Builds a file name from the normalized project name, the normalized version and the original
+  /// file extension. For example, `Foo.Bar-v1.0.tar.gz` becomes `foo_bar-1.0.tar.gz`.
   public String normalizedFileName() {
     return project.value().replace('-', '_')
         + "-"

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -111,7 +111,7 @@ public record SdistFinder(PackageIndexClient index) {
   /// Downloads up to [#MAX_DOWNLOADS] candidates in order, and returns the first that matches an
   /// expected hash.
   public FetchedSdist fetch(
-      List<SdistCandidate> candidates, List<Hash> expectedHashes, CacheStore store) {
+      List<SdistCandidate> candidates, List<Hash> expectedHashes, DiskCacheStore store) {
     int lastIndex = Math.min(candidates.size(), MAX_DOWNLOADS) - 1;
     for (int i = 0; ; i++) {
       SdistCandidate sdist = candidates.get(i);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -43,7 +43,7 @@ public final class WheelhouseClient {
 
   private final URI baseUrl;
   private final Lazy<IndexHttpClient> httpClient;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final ProgressListener listener;
   private final ComputeOnceMap<ProjectName, List<DistributionFile>> projectPages =
       new ComputeOnceMap<>();
@@ -53,8 +53,8 @@ public final class WheelhouseClient {
   /// immediately with the same error.
   private volatile Optional<Miss> fatalMiss = Optional.empty();
 
-  /// True once a wheel was found at `baseUrl/FILENAME`, as on a plain file server. Later lookups
-  /// then skip the package index page, `baseUrl/PROJECT/`.
+  /// True if the server has turned out to be a plain file server, because a wheel was found at
+  /// `baseUrl/FILENAME`. Later lookups then skip the index page at `baseUrl/PROJECT/`.
   private volatile boolean isFileServer;
 
   /// True once the server has sent any page or file. From then on, a 404 means that a file is
@@ -93,15 +93,15 @@ public final class WheelhouseClient {
 
   /// Creates a client that loads its network settings on first use.
   ///
-  /// @param baseUrl the URL of the wheelhouse. A query such as `?token=...` is also added to
-  ///   requests for the files under it
+  /// @param baseUrl the URL of the wheelhouse. If it has a query string such as `?token=...`, the
+  ///   client appends that string to every file URL below `baseUrl`
   /// @param networkSettings supplies the user's credentials, proxy, certificates, timeout and
   ///   retries
   public WheelhouseClient(
       URI baseUrl,
       Supplier<IndexConfiguration> networkSettings,
       Map<String, String> environment,
-      CacheStore store,
+      DiskCacheStore store,
       ProgressListener listener) {
     this.baseUrl = baseUrl;
     this.store = store;
@@ -141,10 +141,11 @@ public final class WheelhouseClient {
     }
   }
 
-  /// Changes a "not found" result to "not found or private" if every request to the server has
-  /// failed. This is needed because some servers answer 404 when credentials are missing.
+  /// Changes a "not found" result to "not found or private" if no request to the server has
+  /// succeeded. In that case the user may just lack credentials, because some servers answer 404
+  /// for private files.
   ///
-  /// Call this once all downloads have ended.
+  /// Call this after all downloads have ended.
   public Miss refineMiss(Miss miss) {
     return miss.equals(Miss.ABSENT) && Urls.isValidHttpUrl(baseUrl) && !hasReadAccess
         ? new Miss(MissReason.ABSENT_OR_HIDDEN, "")
@@ -254,8 +255,8 @@ public final class WheelhouseClient {
     }
   }
 
-  /// Downloads a wheel into the cache and verifies it against the hash in `request`. The size and
-  /// hashes that the server lists are untrusted, and are ignored.
+  /// Downloads a wheel into the cache and verifies it against the hash in `request`. Ignores the
+  /// size and hashes in `listedFile`, because they come from the untrusted server.
   private FetchResult download(DistributionFile listedFile, WheelRequest request) {
     Path folder = store.createTempFolder("download");
     Path target = folder.resolve("file");

@@ -18,8 +18,8 @@ import org.asaman.engine.build.output.ValidatingWheelWriter;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.PackageBuildPipeline;
-import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.BuildToolSelector;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
@@ -30,7 +30,7 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -61,7 +61,7 @@ public final class BuildRequirementPinner {
       WheelBuilder builder,
       BuildToolPrefetcher prefetcher,
       LockEntryFactory entryFactory,
-      LockUpdatePlan plan,
+      LockfileUpdatePlan plan,
       ProgressListener listener) {
     this.pinFile = plan.file();
     this.upgradeFilter = plan.upgradeScope();
@@ -76,7 +76,8 @@ public final class BuildRequirementPinner {
     return requirements;
   }
 
-  /// The wheels to build while the build lock is being created.
+  /// The packages whose wheels should be built while their build requirements are pinned, and the
+  /// writer that receives those wheels.
   public record RequestedBuilds(BuildPlan buildPlan, ValidatingWheelWriter output) {
     boolean includes(PackageBuildPlan plan) {
       return buildPlan.packages().contains(plan);
@@ -86,15 +87,17 @@ public final class BuildRequirementPinner {
   /// The result of pinning one package's build requirements, and optionally building its wheel.
   /// Pinning can succeed even if the build fails.
   ///
-  /// @param entry the package's entry for the build lock; empty if pinning failed
-  /// @param outcome the built wheel or the error, if there is either
+  /// @param entry the package's entry for the build lock file; empty if pinning failed
+  /// @param outcome the built wheel or the error; empty if the package was pinned without being
+  ///   built
   record Result(
       Optional<LockedPackage> entry, Optional<ValidatingWheelWriter.PendingOutcome> outcome) {}
 
   /// Pins the build requirements of all packages concurrently, and builds the requested wheels.
   /// Packages that are already locked keep their pins. Returns one result per plan, in order.
   ///
-  /// @param latestLockedUpload when the newest locked sdist was uploaded; used to choose a fallback
+  /// @param latestLockedUpload the upload time of the newest sdist that is already locked. If a
+  ///   package's build requirements cannot be resolved, asaman may retry with this time as the
   ///   `--exclude-newer` date
   List<Result> pin(
       List<PackageBuildPlan> plans,
@@ -114,8 +117,8 @@ public final class BuildRequirementPinner {
     return IntStream.range(0, plans.size()).mapToObj(steps::result).toList();
   }
 
-  /// Applies `--upgrade` to the conda packages (compilers and libraries) in a lock entry, and
-  /// returns the updated entry.
+  /// Applies `--upgrade` to the conda packages (compilers and libraries) in one entry of the build
+  /// lock file. Returns the updated entry.
   LockedPackage upgrade(PackageBuildPlan plan, LockedPackage entry) throws InterruptedException {
     SourcePackage source =
         builder
@@ -204,8 +207,8 @@ public final class BuildRequirementPinner {
       if (plans.get(task).lockedPins().isPresent()) {
         return builder.buildExclusively(source, requirementProvider, repair);
       }
-      // Validate the pinned conda packages now. Later builds and verifications run the same check,
-      // and would reject a lock with invalid pins.
+      // Validate the pinned conda packages before they are written to the build lock file. Later
+      // builds and verifications run the same check, and would reject a file with invalid pins.
       if (!source.pins().packages().isEmpty()) {
         builder.sourcePreparer().system().checkPins(pinFile, source, listener);
       }
@@ -213,8 +216,8 @@ public final class BuildRequirementPinner {
       try {
         wheel = builder.buildExclusively(source, requirementProvider, repair);
       } catch (AsamanException failure) {
-        // The build lock needs this package's build requirements even though the build failed. Get
-        // them with a separate call to the build backend.
+        // The build failed, but the package's build requirements should still be pinned in the
+        // build lock file. Run the build backend again, only to list those requirements.
         if (!failure.problem().isTransient()) {
           ValueOrProblem.capture(
                   source.subject(),
@@ -251,8 +254,9 @@ public final class BuildRequirementPinner {
     ResolvedBuildRequirements resolution = attempt.requirements();
     for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
-      // This warning is about the `--exclude-newer` date, which rarely matters once the build tools
-      // are pinned. Unless the user passed that option, show the warning only in verbose mode.
+      // Always show this warning about the cutoff date if the user passed `--exclude-newer`.
+      // Otherwise show it only in verbose mode, because the date rarely matters once the build
+      // tools are pinned.
       listener.onEvent(
           resolution
                   .cutoff()

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.engine.build.wheel.BuildDependencyBuilder;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -31,7 +31,7 @@ public record LockEntryFactory(
     SourceFetcher sourceFetcher,
     PackageIndexClient buildIndex,
     BuildToolWheelProvider wheelProvider,
-    BuildDependencyBuilder sourceToolBuilder,
+    BuildToolWheelBuilder sourceToolBuilder,
     PythonInterpreter interpreter) {
   /// Describes an sdist for the build lock: its URL or local path, size and hashes. SHA-256 is
   /// always included. If the requirement uses another algorithm, as in `--hash=sha512:...`, that
@@ -83,8 +83,7 @@ public record LockEntryFactory(
   /// Lists a build tool's wheels and sdists on the package index, skipping files whose hash is
   /// unknown.
   ///
-  /// @param installedWheel the wheel that was downloaded, so its hash is known even if the index
-  ///   omits it
+  /// The hash of `installedWheel` is always known, because asaman has downloaded that file.
   private static List<DistributionFile> listIndexFiles(
       PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
     return index.listFiles(pin.name()).stream()

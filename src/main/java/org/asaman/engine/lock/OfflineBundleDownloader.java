@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.wheel.BuildToolSelector;
-import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
+import org.asaman.engine.build.wheel.SourceCodePreparer;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -46,7 +46,7 @@ public final class OfflineBundleDownloader {
   private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
 
   private final BuildPlan plan;
-  private final PackageSourcePreparer sourcePreparer;
+  private final SourceCodePreparer sourcePreparer;
   private final BuildToolSelector toolSelector;
   private final PublishedWheelDownloader wheelDownloader;
   private final AuditwheelDownloader auditwheelDownloader;
@@ -55,7 +55,7 @@ public final class OfflineBundleDownloader {
 
   public OfflineBundleDownloader(
       BuildPlan plan,
-      PackageSourcePreparer sourcePreparer,
+      SourceCodePreparer sourcePreparer,
       BuildToolSelector toolSelector,
       PublishedWheelDownloader wheelDownloader,
       AuditwheelDownloader auditwheelDownloader,
@@ -70,8 +70,8 @@ public final class OfflineBundleDownloader {
     this.listener = listener;
   }
 
-  /// Downloads every file that the lock's builds need into the cache. Returns a map from each
-  /// file's path in the offline bundle to its digest.
+  /// Downloads all files needed to build the locked packages, and stores them in the cache. Returns
+  /// the digest of each file, keyed by its path in the offline bundle.
   public SortedMap<String, Digest> fetchAll(BuildLock lock) throws InterruptedException {
     List<PackageBuildPlan> requestedPackages = plan.packages();
     List<WheelDownloadPlan> publishedWheels = plan.publishedWheels();

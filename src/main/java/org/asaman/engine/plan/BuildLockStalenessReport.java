@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
@@ -40,11 +40,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// The result of checking whether the build lock is up to date with the user's requirements and
-/// settings. The check covers one Python version, and needs no network or subprocess.
+/// The result of checking whether the build lock file is up to date with the user's requirements
+/// and settings. The check covers one Python version, and needs no network or subprocess.
 ///
-/// @param entries the build lock's entry for each requirement that is built from source
-/// @param publishedWheels the pinned wheel for each requirement that is downloaded instead
+/// @param entries the lock file entry for each requirement that is built from source
+/// @param publishedWheels the pinned wheel for each requirement that is downloaded as a wheel
 public record BuildLockStalenessReport(
     BuildLock lock,
     Map<RequirementLine, LockedPackage> entries,
@@ -55,15 +55,16 @@ public record BuildLockStalenessReport(
   public enum Reason {
     /// The build lock is missing or cannot be read.
     UNREADABLE,
-    /// The user has selected different Python versions, platforms, build rules, groups or extras
-    /// since the build lock was created.
+    /// The user has changed an option since the build lock file was written. The options are the
+    /// Python versions, platforms, dependency groups, extras, and the revision of asaman's build
+    /// rules.
     LOCK_OPTIONS,
     PYTHON,
     TOOLCHAIN,
     /// A dependency was added or removed since the build lock was created.
     PACKAGES,
-    /// A locked package is still a dependency, but is not built this time, for example because its
-    /// group is not selected.
+    /// A package in the build lock file is still a dependency, but this run does not build it. For
+    /// example, the user did not select its dependency group.
     UNSELECTED,
     /// The build lock and the `only-binary` setting disagree on which wheels to download.
     PUBLISHED_WHEELS,
@@ -85,10 +86,10 @@ public record BuildLockStalenessReport(
       this(reason, Optional.empty(), message);
     }
 
-    /// Returns true if this machine's setup, such as its Python or `pip.conf`, could be the cause
-    /// of this difference. Verification can ignore such differences, because it rebuilds the wheels
-    /// and would notice if they changed.
-    public boolean mayDependOnMachine(LockOptions lockOptions) {
+    /// Returns true if this mismatch with the build lock file could be caused by the local
+    /// machine's setup, such as its Python or `pip.conf`. Verification can ignore such a mismatch,
+    /// because rebuilding the wheels reveals any effect on them.
+    public boolean mayDependOnMachine(BuildLockOptions lockOptions) {
       return reason == Reason.INSTALLER_SETTINGS
           || reason == Reason.CUTOFF_DATE
           || (reason == Reason.PYTHON && !lockOptions.hermetic());
@@ -99,16 +100,16 @@ public record BuildLockStalenessReport(
   public static BuildLockStalenessReport of(
       MultiTargetBuildLock multiTargetLock,
       LockedInterpreter python,
-      RequirementsForInterpreter input,
+      InterpreterFilteredRequirements input,
       BuildRequest request) {
     BuildLockStalenessReport report =
         comparePythonAndToolchain(
             multiTargetLock.bestMatch(python.target()), python, request.settings());
-    LockOptions lockOptions = LockOptions.of(multiTargetLock);
+    BuildLockOptions lockOptions = BuildLockOptions.of(multiTargetLock);
     request
         .packages()
         .syncSettings()
-        .map(PackageSelection.SyncSettings::lockOptions)
+        .map(DependencySelectionOptions.SyncSettings::lockOptions)
         .filter(configuredOptions ->
             request.bundle().isEmpty()
                 && !(configuredOptions
@@ -132,7 +133,8 @@ public record BuildLockStalenessReport(
     return report;
   }
 
-  /// Compares the build lock of a local project with the current Python and settings.
+  /// Checks whether a local project's build lock file still matches the current Python and
+  /// settings.
   public static BuildLockStalenessReport of(
       LocalProjectBuildPlan project, PythonInterpreter python, BuildSettings settings) {
     BuildLockStalenessReport report =
@@ -209,7 +211,9 @@ public record BuildLockStalenessReport(
   }
 
   private void compareRequirements(
-      RequirementsForInterpreter input, PackageSelection selection, PythonBuildTarget target) {
+      InterpreterFilteredRequirements input,
+      DependencySelectionOptions selection,
+      PythonBuildTarget target) {
     List<LockedPackage> requestedEntries = lock.requestedPackages();
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
@@ -272,7 +276,7 @@ public record BuildLockStalenessReport(
   private void compareEntry(
       LockedPackage entry,
       Optional<RequirementLine> line,
-      RequirementsForInterpreter input,
+      InterpreterFilteredRequirements input,
       BuildSettings settings) {
     Release release = entry.release();
 
@@ -289,7 +293,7 @@ public record BuildLockStalenessReport(
           entry,
           release.displayName()
               + " has different settings: "
-              + InstallerSettingsTamperCheck.describeChanges(entry.settings(), currentSettings));
+              + LockedSettingsTamperCheck.describeChanges(entry.settings(), currentSettings));
     }
     compareBuildTools(
         entry, input.installer(), input.installer().forPackage(release.name()), settings);
@@ -299,8 +303,9 @@ public record BuildLockStalenessReport(
         .forEach(tool -> checkBinaryAllowed(entry, tool, input.configWithBinariesOf(lock)));
   }
 
-  /// Checks a build tool that is locked as a prebuilt wheel despite `build-deps = "source"`.
-  /// Reports the build lock as outdated unless the user's settings allow this exception.
+  /// Marks the build lock as outdated if it pins a prebuilt wheel of this tool without the user's
+  /// permission. With `build-deps = "source"`, a prebuilt tool must be listed in the `allow-binary`
+  /// or `seed` setting.
   private void checkBinaryAllowed(
       LockedPackage entry, LockedBuildRequirement tool, ProjectConfig config) {
     boolean isSeed = tool.prebuiltWheelReason().equals(Optional.of(BuildToolWheel.Origin.SEED));
@@ -323,7 +328,7 @@ public record BuildLockStalenessReport(
           Reason.INSTALLER_SETTINGS,
           entry,
           "the settings of your installer changed ("
-              + InstallerSettingsTamperCheck.describeChanges(
+              + LockedSettingsTamperCheck.describeChanges(
                   entry.installer().lockLines(), currentSettings.lockLines())
               + ")");
     }
@@ -363,9 +368,9 @@ public record BuildLockStalenessReport(
     if (location == null || location.folder().isPresent()) {
       return tool.isFromProject() != (location != null);
     }
-    // The project takes this tool from an sdist URL or path, so the build lock should pin no wheels
-    // for it. Wheels are acceptable only if the same sdist is also on the index. Only such sdists
-    // have an upload time.
+    // The project now takes this tool from an sdist URL or path. If the build lock file pins wheels
+    // for the tool, the source has changed, unless the index has the same sdist. An sdist has an
+    // upload time only if it is on the index.
     return !tool.isSourceOnly()
         && installer
             .findRequirement(name)

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageIndexOptions;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -29,7 +29,7 @@ public record BuildPlan(
     BuildRequest request,
     TargetSystem system,
     PackageIndexOptions indexOptions,
-    List<RequirementsForInterpreter> inputs,
+    List<InterpreterFilteredRequirements> inputs,
     List<PackageBuildPlan> packages,
     List<WheelDownloadPlan> publishedWheels,
     List<LocalProjectBuildPlan> projects) {
@@ -37,7 +37,7 @@ public record BuildPlan(
       BuildRequest request,
       TargetSystem system,
       PackageIndexOptions indexOptions,
-      List<RequirementsForInterpreter> inputs) {
+      List<InterpreterFilteredRequirements> inputs) {
     return new BuildPlan(request, system, indexOptions, inputs, List.of(), List.of(), List.of());
   }
 
@@ -67,18 +67,19 @@ public record BuildPlan(
     return system.python();
   }
 
-  /// Returns the exact Python versions that the user's settings stand for. For Python 3.13, these
-  /// are the newest patch release (written `3.13.99`), which a new build lock gets, and every
-  /// 3.13.x in the `python` setting.
+  /// Returns the patch versions of this plan's Python that the user's settings allow. For example,
+  /// the list for Python 3.13 contains:
+  /// - `3.13.99`, a placeholder for the newest 3.13 release, which a new build lock file would pin
+  /// - each version such as `3.13.2` that the `python` setting names
   ///
-  /// The list is empty unless the project's sync settings are hermetic.
+  /// Returns an empty list unless the project configures `asaman sync` for `--hermetic` builds.
   public List<String> configuredPythonVersions() {
     String minor = python().name().minor();
     return request
         .packages()
         .syncSettings()
-        .map(PackageSelection.SyncSettings::lockOptions)
-        .filter(LockOptions::hermetic)
+        .map(DependencySelectionOptions.SyncSettings::lockOptions)
+        .filter(BuildLockOptions::hermetic)
         .stream()
         .flatMap(lockOptions ->
             Stream.concat(
@@ -99,9 +100,9 @@ public record BuildPlan(
         : "Python " + python().target();
   }
 
-  /// Returns the asaman settings of each requirements file.
+  /// Returns, for each requirements file, the asaman configuration that applies to it.
   public List<ProjectConfig> configs() {
-    return inputs.stream().map(RequirementsForInterpreter::config).toList();
+    return inputs.stream().map(InterpreterFilteredRequirements::config).toList();
   }
 
   /// Returns the version specifier of each required package, such as `==1.16.0` for `six`. A URL or

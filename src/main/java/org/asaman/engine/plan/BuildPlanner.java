@@ -19,11 +19,11 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -47,7 +47,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 
 /// Turns a [BuildRequest] into build plans. Chooses the Python and compilers, evaluates the
-/// requirements' markers, and looks up each package's build tools in the build lock.
+/// requirements' markers, and looks up each package's build tools in the build lock file.
 public record BuildPlanner(
     SharedBuildResources resources,
     ParsedProjectFileCache inputFiles,
@@ -114,9 +114,9 @@ public record BuildPlanner(
     List<PackageBuildPlan> packages = new ArrayList<>();
     List<WheelDownloadPlan> publishedWheels = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
-    for (RequirementsForInterpreter input : plan.inputs()) {
+    for (InterpreterFilteredRequirements input : plan.inputs()) {
       try {
-        new RequirementsBuildPlanner(
+        new RequirementsFileBuildPlanner(
                 input, inputFiles.lockOf(input.path()), plan.python(), request, bundleLock)
             .plan(packages, publishedWheels, listener);
       } catch (AsamanException e) {
@@ -141,7 +141,7 @@ public record BuildPlanner(
 
   /// Plans `asaman lock`, with one plan for each Python and platform. The request must name a
   /// single requirements file or project folder.
-  public List<LockUpdatePlan> planLock(BuildRequest request, LockUpdateOptions updateOptions) {
+  public List<LockfileUpdatePlan> planLock(BuildRequest request, LockUpdateOptions updateOptions) {
     List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
     List<BuildPlan> plans =
         toolchains.stream().anyMatch(toolchain -> toolchain.spec().isHermetic())
@@ -161,25 +161,27 @@ public record BuildPlanner(
     return plans.stream().map(plan -> createLockPlan(plan, updateOptions)).toList();
   }
 
-  private LockUpdatePlan createLockPlan(BuildPlan plan, LockUpdateOptions updateOptions) {
+  private LockfileUpdatePlan createLockPlan(BuildPlan plan, LockUpdateOptions updateOptions) {
     BuildRequest request = plan.request();
     ParsedProjectFileCache.LazyLock oldLock = inputFiles.locks(request).getFirst();
     if (!request.projects().isEmpty()) {
       Path folder = request.projects().getFirst();
-      return LockUpdatePlan.ofProject(
+      return LockfileUpdatePlan.ofProject(
           plan, folder, readInstallerConfig(plan, folder), oldLock, updateOptions);
     }
     reportOmissions(plan);
-    return LockUpdatePlan.ofRequirements(
+    return LockfileUpdatePlan.ofRequirements(
         plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
   /// Creates the plan for `asaman sync` or `asaman verify wheels` on one Python version and
-  /// platform. The plan builds `packages` and downloads `publishedWheels`. It uses the Python and
-  /// compilers that the build lock pins, if any.
+  /// platform. If the build lock file pins a Python or compilers, the plan uses them.
+  ///
+  /// @param packages the packages to build
+  /// @param publishedWheels the wheels to download
   public BuildPlan planSync(
       BuildRequest request,
-      RequirementsForInterpreter input,
+      InterpreterFilteredRequirements input,
       BuildLock lock,
       List<PackageBuildPlan> packages,
       List<WheelDownloadPlan> publishedWheels) {
@@ -206,7 +208,7 @@ public record BuildPlanner(
   ///   that project, or pass empty to rebuild dependencies
   public BuildPlan planRebuild(
       BuildRequest request,
-      List<RequirementsForInterpreter> inputs,
+      List<InterpreterFilteredRequirements> inputs,
       List<PackageBuildPlan> packages,
       Optional<BuildLock> projectLock) {
     List<Path> folders =
@@ -214,7 +216,7 @@ public record BuildPlanner(
     BuildPlan basePlan =
         createBasePlan(
             request.withOnlyInputs(
-                inputs.stream().map(RequirementsForInterpreter::path).toList(), List.of()),
+                inputs.stream().map(InterpreterFilteredRequirements::path).toList(), List.of()),
             systemFactory.openUnpinned(request).getFirst(),
             inputs);
     // With `--hermetic`, Python is part of the toolchain. Select the toolchain first, because a
@@ -251,7 +253,7 @@ public record BuildPlanner(
   /// @param input the requirements file that supplies options such as `--index-url`
   public List<BuildPlan> planVerification(
       BuildRequest request,
-      RequirementsForInterpreter input,
+      InterpreterFilteredRequirements input,
       VerificationPythonFinder.Scope pythonScope) {
     return planVerification(
         request.withOnlyInputs(List.of(), List.of()),
@@ -272,16 +274,17 @@ public record BuildPlanner(
         .toList();
   }
 
-  /// Reads the requirements and index options into a plan, without scheduling any builds. The plan
-  /// uses an already installed Python, from this machine or from the image given with `--root`.
+  /// Returns a build plan that holds the parsed requirements and index options, but no packages to
+  /// build. The plan uses a Python that is already installed on this machine or in the `--root`
+  /// image.
   public BuildPlan planWithoutPackages(BuildRequest request) {
     return selectInputs(request, systemFactory.openUnpinned(request).getFirst());
   }
 
-  /// Finds the build locks that must be created before a `--hermetic` build, so that other people
-  /// can reproduce the wheels.
+  /// Finds the build lock files that are missing for a `--hermetic` build. They must be created
+  /// before the build, so that other people can reproduce the wheels.
   ///
-  /// @return the path of each missing lock file, mapped to the request that creates it
+  /// @return a map from each missing file's path to the request for creating that file
   public Map<Path, BuildRequest> findMissingLocks(BuildRequest request) {
     if (!request.settings().toolchain().hermetic() || request.lockRequiredBy().isPresent()) {
       return Map.of();
@@ -307,7 +310,8 @@ public record BuildPlanner(
     return locks;
   }
 
-  /// Warns about package settings and `--upgrade` arguments that have no effect on the new lock.
+  /// Warns about package settings and `--upgrade` arguments that have no effect on the new build
+  /// lock file.
   public void warnAboutUnusedNames(
       BuildRequest request, LockUpdateOptions updateOptions, MultiTargetBuildLock lock) {
     warnAboutUnusedSettings(request, lock);
@@ -326,9 +330,9 @@ public record BuildPlanner(
       lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
       Set<ProjectName> lockedNames =
           lockedReleases.stream().map(Release::name).collect(Collectors.toSet());
-      // Some packages are expected to be missing from the build lock: the project itself, and
-      // dependencies of other groups or platforms. Exempt them from the warning below about unused
-      // settings.
+      // The code below warns about settings for packages that are not in the build lock file. Do
+      // not warn about the project itself, or about packages of other dependency groups or
+      // platforms. Their absence is expected.
       Set<ProjectName> unlockedNames =
           Stream.concat(
                   FirstPartyProjectDetector.readName(file.resolveSibling("")).stream(),
@@ -366,7 +370,8 @@ public record BuildPlanner(
   /// Returns the options for a new build lock, such as its Python versions and platforms. The
   /// command line takes precedence, then the project's settings, then the existing build lock.
   /// Downloads nothing.
-  public LockOptions resolveLockOptions(BuildRequest request, LockUpdateOptions updateOptions) {
+  public BuildLockOptions resolveLockOptions(
+      BuildRequest request, LockUpdateOptions updateOptions) {
     return toolchainPlanner(request).resolveLockOptions(updateOptions);
   }
 
@@ -379,7 +384,7 @@ public record BuildPlanner(
   /// Returns clients for the package indexes that the input files specify. Works even if the target
   /// Python is not installed.
   public PackageIndexClients indexClients(
-      BuildRequest request, List<RequirementsForInterpreter> inputs) {
+      BuildRequest request, List<InterpreterFilteredRequirements> inputs) {
     return PackageIndexClients.of(
         createBasePlan(request, systemFactory.openHost(request), inputs), resources, listener);
   }
@@ -387,7 +392,9 @@ public record BuildPlanner(
   /// Returns the package index clients for a hermetic build. Can be called before the build's
   /// Python has been downloaded.
   public PackageIndexClients hermeticIndexClients(
-      BuildRequest request, List<RequirementsForInterpreter> inputs, Map<String, String> markers) {
+      BuildRequest request,
+      List<InterpreterFilteredRequirements> inputs,
+      Map<String, String> markers) {
     return systemFactory.indexClients(
         createBasePlan(request, systemFactory.openHost(request), inputs, markers),
         Optional.empty());
@@ -413,8 +420,11 @@ public record BuildPlanner(
     return new ToolchainPlanner(request, inputFiles.locks(request), systemFactory.hostDiscovery());
   }
 
-  /// Downloads the Python and tools of a hermetic build from conda-forge. Call this before
-  /// selecting requirements, because their markers must be evaluated for the downloaded Python.
+  /// Sets up the system for a `--hermetic` build, by downloading Python and other tools from
+  /// conda-forge.
+  ///
+  /// Call this before filtering requirements by their environment markers. The markers must be
+  /// evaluated for the downloaded Python.
   private TargetSystem openHermeticSystem(
       BuildRequest request, ToolchainRequest toolchain, CachePolicy cachePolicy) {
     BuildPlan condaClientPlan = planForCondaClient(request);
@@ -460,7 +470,7 @@ public record BuildPlanner(
   }
 
   private BuildPlan createBasePlan(
-      BuildRequest request, TargetSystem system, List<RequirementsForInterpreter> inputs) {
+      BuildRequest request, TargetSystem system, List<InterpreterFilteredRequirements> inputs) {
     return createBasePlan(request, system, inputs, system.python().markers());
   }
 
@@ -471,13 +481,13 @@ public record BuildPlanner(
   private BuildPlan createBasePlan(
       BuildRequest request,
       TargetSystem system,
-      List<RequirementsForInterpreter> inputs,
+      List<InterpreterFilteredRequirements> inputs,
       Map<String, String> markers) {
     PackageIndexOptions indexOptions =
         resolveIndexOptions(
             request,
             markers,
-            inputs.stream().map(RequirementsForInterpreter::file).toList(),
+            inputs.stream().map(InterpreterFilteredRequirements::file).toList(),
             inputs.stream().flatMap(input -> input.lines().stream()).toList());
     return BuildPlan.withoutPackages(request, system, indexOptions, inputs);
   }
@@ -492,19 +502,19 @@ public record BuildPlanner(
             .index()
             .forSdists(
                 requirementsFiles,
-                ConfiguredIndexCollector.collect(request, lines, resources, markers));
+                ProjectPackageIndexCollector.collect(request, lines, resources, markers));
     return request
         .packages()
         .syncSettings()
         .map(syncSettings ->
-            new PackageSourceFilter(syncSettings.output(), lines).restrict(indexOptions))
+            new OutputAsInputGuard(syncSettings.output(), lines).restrict(indexOptions))
         .orElse(indexOptions);
   }
 
   /// Reads the pip or uv settings of a project folder, and warns about any that asaman ignores.
   private PackageManagerBuildConfig readInstallerConfig(BuildPlan plan, Path folder) {
     PackageManagerBuildConfig installer =
-        InstallerConfigReader.readForProject(
+        PipAndUvSettingsReader.readForProject(
             folder, resources.environment(), plan.python().markers());
     installer.warnings().forEach(listener::warn);
     return installer;
@@ -512,7 +522,7 @@ public record BuildPlanner(
 
   /// Tells the user which packages and settings in the input files are being ignored.
   private void reportOmissions(BuildPlan plan) {
-    List<RequirementsForInterpreter> inputs = plan.inputs();
+    List<InterpreterFilteredRequirements> inputs = plan.inputs();
     inputs.forEach(input -> input.installer().warnings().forEach(listener::warn));
     if (plan.request().packages().isSynced()) {
       // `asaman sync` has already told the user which packages are skipped.

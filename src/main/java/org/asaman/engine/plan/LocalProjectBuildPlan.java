@@ -13,10 +13,10 @@ import org.asaman.formats.project.FirstPartyProjectDetector;
 
 /// The plan for building a local project folder.
 ///
-/// @param lock the project's build lock; empty unless it covers the current Python version
-/// @param cutoff the `--exclude-newer` date saved in the build lock. The date applies to every
-///   Python version
-/// @param strict true to fail, rather than warn, if an entry in the build lock cannot be validated
+/// @param lock the pins for the current Python version from the project's build lock file, if any
+/// @param cutoff the `--exclude-newer` date from that file. The date applies even if the file has
+///   no pins for the current Python version
+/// @param strict true to fail, rather than warn, if an entry in that file cannot be validated
 public record LocalProjectBuildPlan(
     Path folder,
     PackageManagerBuildConfig installer,
@@ -40,8 +40,8 @@ public record LocalProjectBuildPlan(
         BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
   }
 
-  /// Returns the pip or uv settings saved in the project's build lock. Without a build lock,
-  /// returns the user's current settings.
+  /// Returns the pip or uv settings saved in the project's build lock file. If there is no such
+  /// file, returns the user's current settings.
   public InstallerBuildSettings installerSettings() {
     return lock.map(buildLock -> buildLock.projectEntry().installer())
         .orElseGet(this::currentInstallerSettings);

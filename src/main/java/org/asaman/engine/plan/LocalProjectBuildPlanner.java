@@ -17,10 +17,10 @@ import org.asaman.formats.problem.AsamanException;
 /// current Python and build options.
 record LocalProjectBuildPlanner(
     BuildPlan buildPlan, ParsedProjectFileCache inputFiles, ProgressListener listener) {
-  /// Plans a build, using the project's build lock if it has one.
+  /// Plans a build, using the project's build lock file if there is one.
   ///
-  /// @param lockRequiredBy if present, a missing build lock is an error. The value is the option or
-  ///   command to name in the error message
+  /// @param lockRequiredBy the option or command that requires a build lock file, if any. A missing
+  ///   file then causes an error that names this option or command
   LocalProjectBuildPlan planBuild(
       Path folder, PackageManagerBuildConfig installer, Optional<String> lockRequiredBy) {
     return plan(folder, installer, lockRequiredBy, /* strict= */ false);

@@ -65,8 +65,8 @@ public record PackageBuildPlan(
         : lockedPins().flatMap(lockedPins -> lockedPins.lock().toolchain());
   }
 
-  /// Returns the pip or uv settings for this package. A locked package uses the settings saved in
-  /// the build lock. Other packages use the user's current settings.
+  /// Returns the pip or uv settings for this package. If a build lock file lists the package, the
+  /// settings come from that file. Otherwise they are the user's current settings.
   public InstallerBuildSettings installerSettings(ProjectName name) {
     return switch (pins) {
       case PinnedVersionsOrigin.Locked lockedPins -> lockedPins.entry().installer();

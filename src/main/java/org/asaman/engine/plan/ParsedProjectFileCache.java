@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
@@ -18,10 +18,10 @@ import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockHeader;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -56,11 +56,11 @@ public final class ParsedProjectFileCache {
     this.selection = selection;
   }
 
-  /// A build lock that is parsed on first use. The file may be missing or corrupt.
+  /// A build lock file that is parsed on first use. The file may be missing or corrupt.
   ///
   /// @param content supplies the parsed file, and throws if it is corrupt
   /// @param contentForUpdate supplies the parsed file even if it has Git merge conflicts.
-  ///   Conflicting entries are left out, so that they get locked again
+  ///   Conflicting entries are left out, so that the update regenerates them
   public record LazyLock(
       PinnedBuildInputsFile file,
       Supplier<BuildLockHeader> header,
@@ -117,7 +117,7 @@ public final class ParsedProjectFileCache {
   ///
   /// @return true if the file changed
   public boolean writeLock(
-      MultiTargetBuildLock lock, PackageSelection packageSelection, Path file) {
+      MultiTargetBuildLock lock, DependencySelectionOptions packageSelection, Path file) {
     locks.remove(file);
     return BuildLockFile.write(lock, packageSelection, file);
   }
@@ -129,9 +129,9 @@ public final class ParsedProjectFileCache {
         .toList();
   }
 
-  /// Imports the files of the `--bundle` archive into the cache, and returns the lock stored in
-  /// that archive. Returns empty without `--bundle`.
-  Optional<BuildLock> loadBundle(BuildRequest request, CacheStore store) {
+  /// Imports the files of the `--bundle` archive into the cache, and returns the build lock file
+  /// from that archive. Returns empty if `--bundle` was not given.
+  Optional<BuildLock> loadBundle(BuildRequest request, DiskCacheStore store) {
     return request
         .bundle()
         .map(file -> bundleLocks.get(file, () -> OfflineBundle.importIntoCache(file, store)));
@@ -164,11 +164,11 @@ public final class ParsedProjectFileCache {
         file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
   }
 
-  /// Parses a requirements or lock file, and caches it together with its project's settings. Call
-  /// this before passing the file to any other method.
+  /// Parses a dependency file, such as `requirements.txt` or `uv.lock`, and caches it together with
+  /// the project's settings. Call this before passing the file to any other method.
   ///
-  /// Relative paths in the file are resolved against `projectRoot`. If a path is not found there,
-  /// the file is parsed again relative to the working directory, as pip would.
+  /// Relative paths in the file are resolved against `projectRoot`. If one of them is not found
+  /// there, all are resolved against the working directory instead, as in pip.
   public void preload(Path file, Path projectRoot, ProjectConfig config) {
     ProjectConfig _ = configs.get(file, () -> config);
     DependencyFileReader reader = new DependencyFileReader(environment, Map::of, selection);
@@ -194,21 +194,23 @@ public final class ParsedProjectFileCache {
 
   /// Selects the requirements that match `markers`. Hashes are optional unless the file has
   /// `--require-hashes`.
-  public RequirementsForInterpreter selectAllowingUnhashed(Path path, Map<String, String> markers) {
+  public InterpreterFilteredRequirements selectAllowingUnhashed(
+      Path path, Map<String, String> markers) {
     return select(path, /* noHash= */ true, markers);
   }
 
-  public RequirementsForInterpreter select(Path path, boolean noHash, Map<String, String> markers) {
+  public InterpreterFilteredRequirements select(
+      Path path, boolean noHash, Map<String, String> markers) {
     return select(List.of(path), noHash, markers).getFirst();
   }
 
-  /// Selects the requirements that match `markers` in each file. The errors of all files are
-  /// collected and thrown together.
-  public List<RequirementsForInterpreter> select(
+  /// Reads each file, and returns the requirements that apply under the given environment marker
+  /// values. If several files have errors, one exception reports them all.
+  public List<InterpreterFilteredRequirements> select(
       List<Path> paths, boolean noHash, Map<String, String> markers) {
     DependencyFileReader reader = new DependencyFileReader(environment, () -> markers, selection);
     List<Problem> problems = new ArrayList<>();
-    List<RequirementsForInterpreter> inputs = new ArrayList<>();
+    List<InterpreterFilteredRequirements> inputs = new ArrayList<>();
     for (Path path : paths) {
       try {
         DependencyFileReader.SelectionResult input =
@@ -221,8 +223,9 @@ public final class ParsedProjectFileCache {
         if (!selection.forInstall()) {
           problems.addAll(findUnbuildable(path, lines, !noHash || file.options().requireHashes()));
         }
-        // Track local archives, so that the next asaman run notices if they change. Do it here,
-        // because FileAccessTracker may miss the reads that build threads make later.
+        // Register local archives as inputs, so that the next asaman run notices if they change.
+        // Build threads read the archives later, but FileAccessTracker may miss reads on those
+        // threads.
         lines.forEach(line -> {
           if (line.target() instanceof RequirementTarget.ArchivePath archive) {
             FileAccessTracker.track(archive.path());
@@ -232,10 +235,10 @@ public final class ParsedProjectFileCache {
         PackageManagerBuildConfig installer =
             selection.forInstall()
                 ? PackageManagerBuildConfig.NONE
-                : new InstallerConfigReader(path, lines, environment, markers)
+                : new PipAndUvSettingsReader(path, lines, environment, markers)
                     .read(config, file.optionLines(), input.nonIndexPackages());
         inputs.add(
-            new RequirementsForInterpreter(
+            new InterpreterFilteredRequirements(
                 path, file, lines, config, input.omissions(), installer));
       } catch (AsamanException e) {
         problems.add(e.problem());
@@ -275,8 +278,9 @@ public final class ParsedProjectFileCache {
     }
     lines.forEach(line ->
         line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
-    // A lock may list two versions of a package for mutually exclusive groups, extras or workspace
-    // members. Do not report that as a version conflict.
+    // A lock file such as `uv.lock` may list two versions of a package that are never installed
+    // together. They belong to mutually exclusive groups, extras or workspace members, so do not
+    // report a version conflict.
     if (!isLockFile || !(selection.hasAllGroupsOrExtras() || parse(path).hasConflicts())) {
       problems.addAll(findVersionConflicts(lines));
     } else {

@@ -32,9 +32,11 @@ public sealed interface PinnedVersionsOrigin {
       return lock.hermeticToolchain().isPresent();
     }
 
-    /// Throws unless the build gets the Python that the build lock's `interpreter` table names. The
-    /// shared conda packages must provide that Python, and this package's own pins must not replace
-    /// it. Otherwise environment markers would be evaluated for the wrong Python.
+    /// Throws if the build lock file contradicts itself about which Python to use. Environment
+    /// markers would then be evaluated for the wrong Python.
+    ///
+    /// The Python that the file pins from conda for all builds must match the file's `interpreter`
+    /// table. An individual package must not pin a Python of its own.
     public void requireLockedPython(PythonInterpreter installedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(installedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {

@@ -26,8 +26,9 @@ import org.asaman.formats.wheel.WheelName;
 /// Finding the wheel's hash in `uv.lock` is not enough, because `uv.lock` lists the wheels of all
 /// platforms.
 public record PinnedWheelValidator(BuildLock lock, RequirementLine line, DistributionFile wheel) {
-  /// Returns true if the wheel passes a quick offline check. Its name and hash must match the
-  /// requirement, and its tags must fit the build lock's Python and platform.
+  /// Returns true if the wheel passes a quick offline check:
+  /// - The requirement in `line` allows the wheel's file name and hash.
+  /// - The wheel's tags fit the Python version and platform in the build lock file.
   boolean isPlausible() {
     // A 32-bit Python on a 64-bit Linux kernel reports a 64-bit platform. A build lock for a 64-bit
     // platform may therefore pin a 32-bit wheel.
@@ -40,8 +41,9 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
             .isPresent();
   }
 
-  /// Throws if the pinned wheel does not fit the build lock's Python and platform. Also throws if
-  /// the requirement allows another published wheel whose tags fit better.
+  /// Throws if the pinned wheel is incompatible with the Python version and platform in the build
+  /// lock file. Also throws if the user's requirement line allows another published wheel that
+  /// matches them better.
   ///
   /// @param pythons the interpreters on this machine, with the default one first
   public void requireBestMatch(
@@ -83,10 +85,11 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     }
   }
 
-  /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name. A
-  /// requirements file cannot reveal this, because it lists hashes without file names.
+  /// Detects a renamed wheel: throws if the index lists the wheel's hash under another file name.
+  /// The hash check of a requirements file would miss the rename, because those hashes have no file
+  /// names.
   ///
-  /// Ignores `--find-links`, because the renamed copy may have come from there.
+  /// Does not search `--find-links` locations, because they may be the source of the renamed wheel.
   private void requireFilenameMatchesIndex(
       PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
     List<String> filenames =
@@ -103,10 +106,11 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     }
   }
 
-  /// Returns true if the requirement lists the hashes of several wheels, so that asaman had a
-  /// choice when it wrote the build lock.
+  /// Returns true if the requirement lists the hashes of several wheels. This shows that asaman
+  /// could have pinned a different wheel.
   ///
-  /// Without hashes the result is false, because it is unknown which wheels existed at that time.
+  /// Returns false for a requirement without hashes, because it is unknown which wheels existed at
+  /// the time of locking.
   private boolean hasAlternatives() {
     return line.target() instanceof RequirementTarget.Named && line.wheelHashes().size() > 1;
   }
@@ -116,10 +120,11 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
         && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
   }
 
-  /// Returns the supported wheel tags of each system that the build lock may have been created for.
+  /// Returns one set of supported wheel tags for each possible target system of the build lock
+  /// file.
   ///
-  /// A build lock created with `--hermetic` names exactly one system. Otherwise the OS version is
-  /// unknown, so this method returns one set of tags per glibc or macOS version.
+  /// A file created with `--hermetic` names its exact target system, so there is only one set.
+  /// Other files do not record the OS version, so there is one set per glibc or macOS version.
   private Stream<SupportedWheelTags> candidateTagSets(Supplier<List<PythonInterpreter>> pythons) {
     LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {

@@ -54,12 +54,11 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .orElse(BuildRequest.DEFAULT_PYTHON);
   }
 
-  /// Returns the interpreter with the Python version that the project requests. If the project
-  /// requests none, uses the version of the active virtual environment. Returns empty if neither
-  /// gives a version.
+  /// Chooses the candidate that has the project's requested Python version. Falls back to the
+  /// version of the active virtual environment. Returns empty if there is no version to look for.
   ///
-  /// @param onHost true if the candidates are installed on this machine. If they are in a container
-  ///   image instead, the active virtual environment is ignored
+  /// @param onHost true if the candidates are installed on this machine, false if they are in a
+  ///   container image. The fallback applies only on this machine
   Optional<PythonInterpreter> choose(
       List<PythonInterpreter> candidates, boolean onHost, ProgressListener listener) {
     List<RequestedPythonVersion> requests =
@@ -101,8 +100,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
 
   /// Returns the Python versions that the project asks for, highest priority first.
   ///
-  /// The usual order is `.venv`, the `input` file, `.python-version`. A project with a `uv.lock`
-  /// uses the reverse order, because in uv `.python-version` overrides an existing `.venv`.
+  /// The version of `.venv` comes first, then the version in the given dependency file (such as
+  /// `Pipfile.lock`), then `.python-version`. For a `uv.lock` the order is reversed, because uv
+  /// lets `.python-version` override an existing `.venv`.
   public List<RequestedPythonVersion> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
     List<RequestedPythonVersion> requests = new ArrayList<>();
@@ -183,12 +183,11 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .filter(folder -> !home.startsWith(folder));
   }
 
-  /// Returns true if `folder` is inside a virtual environment, that is, if it or an ancestor
-  /// contains `pyvenv.cfg`. The folder may be deeply nested, because a venv can hold a whole Python
-  /// installation.
+  /// Returns true if `folder` is inside a virtual environment. Looks for `pyvenv.cfg` in the folder
+  /// and in all its ancestors, because a whole Python installation can be nested in a venv.
   ///
-  /// A `/pyvenv.cfg` applies only to top-level folders such as `/bin`. Otherwise that one file
-  /// would make every folder on the machine match.
+  /// A `pyvenv.cfg` in `/` counts only for top-level folders such as `/bin`. Otherwise the whole
+  /// machine would count as one venv.
   private static boolean isInVenv(Path folder) {
     return FileAccessTracker.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(

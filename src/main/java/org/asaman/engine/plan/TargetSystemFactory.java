@@ -25,7 +25,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.registry.CondaChannelClient;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.SharedBuildResources;
@@ -74,8 +74,8 @@ public final class TargetSystemFactory {
     }
   }
 
-  /// Returns this machine as a [TargetSystem], in order to run the conda client on it. Throws if
-  /// this machine cannot run `--hermetic` builds, for example because no sandbox works.
+  /// Returns the [TargetSystem] that runs asaman's conda client, which is always this machine.
+  /// Throws if this machine cannot run `--hermetic` builds, for example because no sandbox works.
   TargetSystem openForCondaClient(BuildRequest request) {
     rejectInHermeticBuild(request.rootfs().isPresent(), "--root");
     throwUsageIf(
@@ -131,7 +131,8 @@ public final class TargetSystemFactory {
     return discovery.findAll().stream().filter(matches).findFirst();
   }
 
-  /// Returns a copy of `plan.system()` that builds with the requested compilers from conda-forge.
+  /// Resolves the requested conda-forge compilers to exact versions. Returns a copy of the plan's
+  /// target system that builds with those compilers.
   TargetSystem openPinned(
       BuildPlan plan, ToolchainPlanner.ToolchainRequest toolchainRequest, CachePolicy cachePolicy) {
     BuildRequest request = plan.request();
@@ -225,13 +226,13 @@ public final class TargetSystemFactory {
             Stream.concat(
                     request.requirements().stream()
                         .map(file ->
-                            InstallerConfigReader.readForInput(
+                            PipAndUvSettingsReader.readForInput(
                                 file, resources.environment(), markers)),
                     (request.requirements().isEmpty() && request.projects().isEmpty()
                             ? Stream.of(Path.of(""))
                             : request.projects().stream())
                         .map(folder ->
-                            InstallerConfigReader.readForProject(
+                            PipAndUvSettingsReader.readForProject(
                                 folder, resources.environment(), markers)))
                 .map(installer ->
                     new InstallerBuildSettings(installer.globalSettings())
@@ -241,8 +242,8 @@ public final class TargetSystemFactory {
                 .min(Comparator.naturalOrder()));
   }
 
-  /// Returns the Pythons that `asaman verify` may run. The first is the one that the wheels will be
-  /// installed into.
+  /// Returns the Python interpreters available to `asaman verify`. The list starts with the
+  /// interpreter that the wheels will be installed into.
   public List<PythonInterpreter> findVerificationPythons(
       BuildRequest request, VerificationPythonFinder.Scope scope) {
     VerificationPythonFinder pythonFinder =

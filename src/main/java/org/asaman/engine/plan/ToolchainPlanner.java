@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.ToolchainOptions;
@@ -57,8 +57,11 @@ record ToolchainPlanner(
     }
   }
 
-  /// Returns one toolchain for each combination of Python version and platform to build for.
-  /// Returns an empty list if neither the options nor the build lock ask for `--hermetic`.
+  /// Returns the toolchains for a `--hermetic` build, one for each combination of Python version
+  /// and platform.
+  ///
+  /// A build is hermetic if its options say so, or if the build lock file was created with
+  /// `--hermetic`. For any other build, the list is empty.
   List<ToolchainRequest> selectHermetic(Optional<BuildLock> bundleLock) {
     ToolchainOptions options = request.settings().toolchain();
     List<ParsedProjectFileCache.LazyLock> hermeticLocks =
@@ -85,7 +88,7 @@ record ToolchainPlanner(
             nonHermeticLocks.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
       }
       return options.hermetic()
-          ? LockOptions.newHermetic(requestedMinorVersions(), options.platforms())
+          ? BuildLockOptions.newHermetic(requestedMinorVersions(), options.platforms())
               .targets()
               .stream()
               .map(target -> ToolchainRequest.of(hermeticSpec(options.spec(), target)))
@@ -181,16 +184,16 @@ record ToolchainPlanner(
         .or(() -> fallback);
   }
 
-  /// Chooses the toolchains to write into a new build lock. With `--hermetic`, there is one per
-  /// Python version and platform.
+  /// Chooses the toolchains to write into a new build lock file. With `--hermetic`, each
+  /// combination of Python version and platform gets its own toolchain.
   ///
-  /// By default, the previously locked toolchains are kept. The user can request a different
-  /// toolchain, or an upgrade. An upgrade still respects constraints such as `gcc=14`.
+  /// Keeps the previously locked toolchains, unless the user requests a different toolchain or an
+  /// upgrade. An upgrade still respects constraints such as `gcc=14`.
   List<ToolchainRequest> selectForLock(LockUpdateOptions updateOptions) {
     ToolchainOptions options = request.settings().toolchain();
     ParsedProjectFileCache.LazyLock lockFile = locks.getFirst();
     Optional<MultiTargetBuildLock> oldLock = lockFile.tryRead();
-    LockOptions lockOptions = resolveLockOptions(updateOptions);
+    BuildLockOptions lockOptions = resolveLockOptions(updateOptions);
     if (!lockOptions.hermetic()) {
       return oldLock
           .flatMap(lock -> lock.first().toolchain())
@@ -237,28 +240,30 @@ record ToolchainPlanner(
         .toList();
   }
 
-  /// Returns the options for writing a build lock, such as its Python versions and platforms. The
-  /// command line overrides the project's settings, which override the options saved in the
-  /// previous build lock.
+  /// Returns the options for writing a build lock file, such as the Python versions and platforms.
+  /// They come from these sources, highest priority first:
+  /// - the command line
+  /// - the project's settings
+  /// - the previous build lock file
   ///
-  /// If the user upgrades all packages with `--upgrade`, the result also selects the newest version
-  /// of asaman's [HermeticBuildRules].
-  LockOptions resolveLockOptions(LockUpdateOptions updateOptions) {
-    LockOptions baseOptions =
+  /// Upgrading all packages with `--upgrade` also selects the newest revision of asaman's compiler
+  /// flags and defaults ([HermeticBuildRules]).
+  BuildLockOptions resolveLockOptions(LockUpdateOptions updateOptions) {
+    BuildLockOptions baseOptions =
         request
             .packages()
             .syncSettings()
-            .map(PackageSelection.SyncSettings::lockOptions)
+            .map(DependencySelectionOptions.SyncSettings::lockOptions)
             .or(() -> locks.getFirst().header().get().options())
-            .orElse(LockOptions.DEFAULT);
+            .orElse(BuildLockOptions.DEFAULT);
     boolean hermetic = baseOptions.hermetic() || request.settings().toolchain().hermetic();
     throwUsageIf(
         !hermetic && Math.max(request.pythons().size(), baseOptions.pythons().size()) > 1,
         "only a hermetic lock holds several Pythons",
         "add --hermetic, or name one");
     List<LinuxTargetPlatform> requestedPlatforms = request.settings().toolchain().platforms();
-    LockOptions lockOptions =
-        new LockOptions(
+    BuildLockOptions lockOptions =
+        new BuildLockOptions(
             baseOptions.pythons().stream().filter(PythonVersionName::isValid).toList(),
             requestedPlatforms.isEmpty() ? baseOptions.platforms() : requestedPlatforms,
             hermetic,
@@ -267,7 +272,7 @@ record ToolchainPlanner(
                 : baseOptions.rules(),
             updateOptions
                 .buildDeps()
-                .map(BuildDepsMode.SOURCE::equals)
+                .map(BuildDepsInstallMode.SOURCE::equals)
                 .orElse(baseOptions.fromSource()));
     return !hermetic || (request.pythons().isEmpty() && !lockOptions.pythons().isEmpty())
         ? lockOptions

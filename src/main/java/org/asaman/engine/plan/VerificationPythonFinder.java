@@ -95,7 +95,8 @@ public record VerificationPythonFinder(
             rootfs.isPresent() ? BuildRequest.DEFAULT_PYTHON : projectFinder.defaultExecutable(),
             trustedEnvironment,
             installedPythons);
-    // An explicit `--python python3` overrides the version that the project's files request.
+    // If the user passed `--python`, ignore the Python version that the project's files request.
+    // This applies even to a plain `--python python3`.
     ProjectPythonFinder effectiveFinder =
         request.pythons().isEmpty()
             ? projectFinder

@@ -17,9 +17,9 @@ import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.loadtest.DependencyWheelFinder;
 import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadChecker;
-import org.asaman.engine.build.output.IncompleteWheelCheck;
+import org.asaman.engine.build.output.CrossPythonWheelCache;
+import org.asaman.engine.build.output.MissingWheelFilesCheck;
 import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.ReusableWheelRegistry;
 import org.asaman.engine.build.output.ValidatingWheelWriter;
 import org.asaman.engine.build.output.WheelWarningReporter;
 import org.asaman.engine.build.output.YankedReleaseCheck;
@@ -27,22 +27,22 @@ import org.asaman.engine.build.project.LocalProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.repair.AuditwheelRunner;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
-import org.asaman.engine.build.scheduler.BuildRunner;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
-import org.asaman.engine.build.wheel.BuildDependencyBuilder;
+import org.asaman.engine.build.scheduler.ParallelBuildRunner;
 import org.asaman.engine.build.wheel.BuildRecordFactory;
 import org.asaman.engine.build.wheel.BuildToolAgeCheck;
 import org.asaman.engine.build.wheel.BuildToolSelector;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.build.wheel.GitDependencyArchiver;
-import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
+import org.asaman.engine.build.wheel.SourceCodePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
@@ -51,7 +51,7 @@ import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
@@ -59,10 +59,10 @@ import org.asaman.engine.lock.BuildRequirementPinner;
 import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.lock.LockEntryFactory;
 import org.asaman.engine.lock.OfflineBundleDownloader;
-import org.asaman.engine.lock.ProjectLocker;
-import org.asaman.engine.lock.RequirementsLocker;
+import org.asaman.engine.lock.ProjectLockfileGenerator;
+import org.asaman.engine.lock.RequirementsLockfileGenerator;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.TargetSystemFactory;
@@ -86,7 +86,7 @@ final class BuildComponentFactory {
   private final BuildPlan plan;
   private final Optional<RemoteBuildClient> remoteClient;
   private final ProgressListener listener;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final TargetSystem system;
   private final BuildSettings settings;
   private final PackageIndexClients indexes;
@@ -98,9 +98,9 @@ final class BuildComponentFactory {
   private final RustCrateProvider crateProvider;
   private final BuildFrontend frontend;
   private final PublishedWheelDownloader wheelDownloader;
-  private final BuildDependencyBuilder sourceToolBuilder;
+  private final BuildToolWheelBuilder sourceToolBuilder;
   private final BuildToolSelector toolSelector;
-  private final PackageSourcePreparer sourcePreparer;
+  private final SourceCodePreparer sourcePreparer;
   private final WheelBuilder wheelBuilder;
   private final ReproducibleSdistBuilder sdistBuilder;
 
@@ -118,9 +118,10 @@ final class BuildComponentFactory {
         listener);
   }
 
-  /// Creates the components that all builds of the plan share.
+  /// Creates the components that are shared by all builds in `plan`.
   ///
-  /// @param cachePolicy whether to reuse cached resolutions or to query the indexes again
+  /// @param cachePolicy whether to reuse cached results of dependency resolution, or to query the
+  ///   package indexes again
   BuildComponentFactory(
       SharedBuildResources resources,
       BuildPlan plan,
@@ -182,7 +183,7 @@ final class BuildComponentFactory {
         new BuildRequirementResolver(
             indexes.uv(), indexes.toolIndex(), python, Clock.systemUTC(), cachePolicy);
     sourceToolBuilder =
-        new BuildDependencyBuilder(
+        new BuildToolWheelBuilder(
             python,
             resolver,
             sourceFetcher,
@@ -213,7 +214,7 @@ final class BuildComponentFactory {
             toolSelector,
             frontend);
     sourcePreparer =
-        new PackageSourcePreparer(
+        new SourceCodePreparer(
             sourceFetcher,
             gitArchiver,
             system,
@@ -248,10 +249,10 @@ final class BuildComponentFactory {
     sdistBuilder = new ReproducibleSdistBuilder(store, system, settings, frontend, logs);
   }
 
-  /// Lets [BuildDependencyBuilder] call [WheelBuilder], which is constructed later. The two depend
+  /// Lets [BuildToolWheelBuilder] call [WheelBuilder], which is constructed later. The two depend
   /// on each other: building a wheel needs build tools, and a build tool may have to be built as a
   /// wheel.
-  private final class DelegatingToolBuilder implements BuildDependencyBuilder.BuildCallback {
+  private final class DelegatingToolBuilder implements BuildToolWheelBuilder.BuildCallback {
     @Override
     public BuiltWheel build(PackageBuildPlan tool) throws InterruptedException {
       return wheelBuilder.requireUsableAsTool(wheelBuilder.build(tool));
@@ -299,8 +300,8 @@ final class BuildComponentFactory {
         listener);
   }
 
-  /// Builds the plan's packages and the wheels of the given projects, with at most `jobs`
-  /// concurrent builds.
+  /// Builds wheels for all planned packages and for the given local projects. Runs at most `jobs`
+  /// builds at once.
   <T> List<T> buildAll(
       List<LocalProjectSdist> projects, int jobs, BuildCompletionCallback<T> callback)
       throws InterruptedException {
@@ -312,7 +313,8 @@ final class BuildComponentFactory {
       indexes.configuration().prefetch();
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
-      return new BuildRunner<>(prefetcher, settings, wheelBuilder, callback, listener, packages)
+      return new ParallelBuildRunner<>(
+              prefetcher, settings, wheelBuilder, callback, listener, packages)
           .run(jobs);
     }
   }
@@ -364,7 +366,7 @@ final class BuildComponentFactory {
   private ValidatingWheelWriter newCacheWheelWriter(Map<Release, Path> existingWheels) {
     ValidatingWheelWriter wheelWriter =
         newWheelWriter(
-            store.createTempFolder("wheels"), new ReusableWheelRegistry(), /* locked= */ true);
+            store.createTempFolder("wheels"), new CrossPythonWheelCache(), /* locked= */ true);
     existingWheels.forEach((release, wheel) ->
         wheelWriter
             .completedWheels()
@@ -372,18 +374,18 @@ final class BuildComponentFactory {
     return wheelWriter;
   }
 
-  ValidatingWheelWriter newWheelWriter(ReusableWheelRegistry reusableWheels) {
+  ValidatingWheelWriter newWheelWriter(CrossPythonWheelCache reusableWheels) {
     return newWheelWriter(settings.output(), reusableWheels, plan.isLocked());
   }
 
   private ValidatingWheelWriter newWheelWriter(
-      Path folder, ReusableWheelRegistry reusableWheels, boolean locked) {
+      Path folder, CrossPythonWheelCache reusableWheels, boolean locked) {
     return new ValidatingWheelWriter(
         store,
         new OutputFolder(folder, settings.layout(), store),
         settings.layout(),
         wheelBuilder,
-        new IncompleteWheelCheck(store, indexes.sdistIndex(), system, listener),
+        new MissingWheelFilesCheck(store, indexes.sdistIndex(), system, listener),
         wheelDownloader,
         new WheelWarningReporter(indexes.sdistIndex(), system.rules(), locked, listener),
         new YankedReleaseCheck(indexes.sdistIndex(), listener),
@@ -401,9 +403,9 @@ final class BuildComponentFactory {
         listener);
   }
 
-  ReproducibilityTestRebuilder newReproducibilityTestRebuilder(
+  VariedConditionsWheelRebuilder newReproducibilityTestRebuilder(
       List<LocalProjectSdist> projects, CachePolicy cachePolicy) {
-    return new ReproducibilityTestRebuilder(
+    return new VariedConditionsWheelRebuilder(
         store,
         system,
         actionFactory,
@@ -437,11 +439,11 @@ final class BuildComponentFactory {
   }
 
   private LockAndBuildResult lockAndBuild(
-      LockUpdatePlan lockPlan, BuildRequirementPinner.RequestedBuilds builds, int jobs)
+      LockfileUpdatePlan lockPlan, BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     if (!plan.projects().isEmpty()) {
-      ProjectLocker locker =
-          new ProjectLocker(
+      ProjectLockfileGenerator locker =
+          new ProjectLockfileGenerator(
               system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
       return new LockAndBuildResult(
           Optional.of(locker.lock(plan.projects().getFirst())), List.of());
@@ -450,11 +452,11 @@ final class BuildComponentFactory {
       BuildRequirementPinner pinner =
           new BuildRequirementPinner(
               wheelBuilder, prefetcher, newLockEntryFactory(lockPlan), lockPlan, listener);
-      return new RequirementsLocker(lockPlan, pinner, wheelDownloader).run(builds, jobs);
+      return new RequirementsLockfileGenerator(lockPlan, pinner, wheelDownloader).run(builds, jobs);
     }
   }
 
-  private LockEntryFactory newLockEntryFactory(LockUpdatePlan lockPlan) {
+  private LockEntryFactory newLockEntryFactory(LockfileUpdatePlan lockPlan) {
     return new LockEntryFactory(
         lockPlan.file().path().toAbsolutePath().resolveSibling(""),
         sourceFetcher,

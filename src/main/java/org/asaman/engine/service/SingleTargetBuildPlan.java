@@ -6,23 +6,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.asaman.engine.build.output.ReusableWheelRegistry;
+import org.asaman.engine.build.output.CrossPythonWheelCache;
 import org.asaman.engine.build.project.LocalProjectSdist;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Describes what to build for one Python version on one platform, and where the wheels go.
 ///
 /// @param buildPlan the packages to build and the published wheels to download
-/// @param lock the plan for updating the build lock, if needed. Locking during the build lets one
-///   run of the build backend produce both a package's pins and its wheel
+/// @param lock the plan for updating the build lock file, if needed. The update is part of the
+///   build, so that one run of the build backend can both list the build requirements and build the
+///   wheel
 public record SingleTargetBuildPlan(
-    BuildPlan buildPlan, Optional<LockUpdatePlan> lock, Destination destination) {
+    BuildPlan buildPlan, Optional<LockfileUpdatePlan> lock, Destination destination) {
   /// Says what to do with the built wheels, such as writing them to the output folder or leaving
   /// them in the cache.
   public sealed interface Destination {}
@@ -31,7 +32,7 @@ public record SingleTargetBuildPlan(
   /// imported.
   ///
   /// @param projectSdists the sdists already built from local project folders
-  record ToOutput(List<LocalProjectSdist> projectSdists, ReusableWheelRegistry reusableWheels)
+  record ToOutput(List<LocalProjectSdist> projectSdists, CrossPythonWheelCache reusableWheels)
       implements Destination {}
 
   /// Leaves the built wheels in the cache, and tests that they can be imported.
@@ -42,21 +43,23 @@ public record SingleTargetBuildPlan(
 
   /// Tests that wheels can be imported with the target Python version. Builds nothing.
   ///
-  /// @param sharedWheels the wheels to test, which were built with another Python version
+  /// @param existingWheels the wheels that are available as dependencies during the test
+  /// @param sharedWheels the wheels to test. They were built with another Python version and are
+  ///   reused for this one, as `abi3` wheels can be
   public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels)
       implements Destination {}
 
   /// Passes each built wheel to a callback that verifies it, for example by rebuilding it. No
   /// remote build server is used.
   public record ToVerifier(
-      Function<ReproducibilityTestRebuilder, BuildCompletionCallback<PackageBuildOutcome>>
+      Function<VariedConditionsWheelRebuilder, BuildCompletionCallback<PackageBuildOutcome>>
           callbackFactory)
       implements Destination {}
 
   /// Returns a plan that updates the build lock for all packages, and also builds wheels for the
   /// packages that match `shouldBuild`.
   public static SingleTargetBuildPlan forLock(
-      LockUpdatePlan lock,
+      LockfileUpdatePlan lock,
       Predicate<RequirementLine> shouldBuild,
       Map<Release, Path> existingWheels) {
     return new SingleTargetBuildPlan(

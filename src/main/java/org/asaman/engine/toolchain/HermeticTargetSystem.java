@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -34,7 +34,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 final class HermeticTargetSystem implements TargetSystem {
   private final PinnedToolchain sharedToolchain;
   private final CondaToolchainProvider conda;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final RootfsProgramRunner sharedRootfs;
   private final PythonInterpreter toolPython;
   private final PythonInterpreter python;

@@ -9,7 +9,7 @@ import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
@@ -84,7 +84,7 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public LocalActionExecutor startExecutor(CacheStore store, PackagePins pins) {
+  public LocalActionExecutor startExecutor(DiskCacheStore store, PackagePins pins) {
     return base.startExecutor(store, pins);
   }
 

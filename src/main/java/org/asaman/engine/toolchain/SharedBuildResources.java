@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.execution.sandbox.SandboxPreflightCheck;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
@@ -18,13 +18,13 @@ import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 public record SharedBuildResources(
     String program,
     Path uv,
-    CacheStore store,
+    DiskCacheStore store,
     Map<String, String> environment,
     SandboxPreflightCheck sandboxCheck,
     PerKeyMutex<Digest> sourceLocks) {
 
   public SharedBuildResources(
-      String program, Path uv, CacheStore store, Map<String, String> environment) {
+      String program, Path uv, DiskCacheStore store, Map<String, String> environment) {
     this(
         program,
         uv,

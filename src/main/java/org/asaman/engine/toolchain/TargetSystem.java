@@ -16,7 +16,7 @@ import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemLibraryInspector;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.index.PackageIndexClient;
@@ -29,7 +29,7 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
@@ -45,7 +45,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 ///
 /// The default methods assume that all builds share one root file system and use no conda packages.
 public sealed interface TargetSystem
-    permits HostTargetSystem,
+    permits LocalMachineTargetSystem,
         ContainerImageTargetSystem,
         PinnedCompilerTargetSystem,
         HermeticTargetSystem {
@@ -56,7 +56,7 @@ public sealed interface TargetSystem
     return python.programRunner() instanceof RootfsProgramRunner image
         ? new ContainerImageTargetSystem(
             python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
-        : new HostTargetSystem(
+        : new LocalMachineTargetSystem(
             python,
             sandbox,
             resources.environment(),
@@ -64,8 +64,8 @@ public sealed interface TargetSystem
                 () -> SystemToolchain.detect(resources.environment(), resources.fileCache())));
   }
 
-  /// Returns a target system that builds with the given compilers from conda-forge. If the packages
-  /// also include Python, builds use nothing from the host or container image.
+  /// Returns a target system that builds with the compilers in the given conda-forge packages. If
+  /// those packages also include Python, builds use nothing from the host or container image.
   default TargetSystem withToolchain(
       PinnedToolchain packages,
       CondaToolchainProvider conda,
@@ -89,10 +89,10 @@ public sealed interface TargetSystem
     return python();
   }
 
-  default PlatformBuildStrategy buildStrategy() {
+  default NativeOrCrossBuildStrategy buildStrategy() {
     return toolchain()
         .map(toolchain -> toolchain.spec().buildStrategy())
-        .orElse(PlatformBuildStrategy.NATIVE);
+        .orElse(NativeOrCrossBuildStrategy.NATIVE);
   }
 
   /// Returns the conda-forge packages that every build gets, or empty if builds do not use
@@ -187,20 +187,22 @@ public sealed interface TargetSystem
     return Optional.empty();
   }
 
-  /// Returns the compilers and libraries installed on the build machine, which may be a remote
-  /// worker. Returns `NONE` if builds get their compilers from a separate root file system, such as
-  /// a container image.
+  /// Returns the compilers and libraries that are already installed on the local or remote build
+  /// machine.
+  ///
+  /// The default, `NONE`, is for builds that get their compilers from a separate root file system,
+  /// such as a container image.
   default SystemToolchain unpinnedTools(Optional<RemoteBuildClient> remoteClient) {
     return SystemToolchain.NONE;
   }
 
-  /// Returns a cache key for the system that Cargo runs on. By default, the system is identified by
-  /// its Python installation.
+  /// Returns a string that identifies this system in the cache keys of generated `Cargo.lock`
+  /// files. The default is the fingerprint of the system's Python installation.
   default String cargoCacheKey(PackagePins pins) {
     return python().fingerprint();
   }
 
-  default LocalActionExecutor startExecutor(CacheStore store, PackagePins pins) {
+  default LocalActionExecutor startExecutor(DiskCacheStore store, PackagePins pins) {
     return LocalActionExecutor.create(store, rootfs(pins).orElseThrow());
   }
 
@@ -225,7 +227,8 @@ public sealed interface TargetSystem
   }
 
   /// Returns glob patterns, such as `libcuda.so*`, for shared libraries that must not be copied
-  /// into the wheel. They cover the NVIDIA driver and the package's `system-libraries` setting.
+  /// into the wheel. These are the NVIDIA driver's libraries, and those listed in the package's
+  /// `system-libraries` setting.
   default List<String> unbundledLibraryPatterns(SourcePackage source) {
     return Stream.concat(
             Stream.of("libcuda", "libnvidia-*"),

@@ -76,7 +76,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     List<DependencyEdge> roots = new ArrayList<>(project.dependencies());
     roots.addAll(project.groupDependencies(selectedGroups));
     selectedGroups.forEach(name -> roots.addAll(project.extraDependencies(name)));
-    return new LegacyLockFileResolver.Graph(
+    return new OldLockDependencyWalker.Graph(
             project, TomlLockEntryParser.groupByName(entries), PdmLock::dependenciesOf, markers)
         .findReachable(roots);
   }

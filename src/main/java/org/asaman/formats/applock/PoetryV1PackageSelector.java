@@ -20,7 +20,7 @@ record PoetryV1PackageSelector(
   /// must filter out the unwanted ones.
   DependencyWalkResult findReachable(PyprojectDependencies project, Map<String, String> markers) {
     var graph =
-        new LegacyLockFileResolver.Graph(
+        new OldLockDependencyWalker.Graph(
             project, packages, PoetryV1PackageSelector::dependenciesOf, markers);
     List<DependencyEdge> mainDependencies = new ArrayList<>(project.dependencies());
     project.extras().forEach(extra -> mainDependencies.addAll(project.extraDependencies(extra)));

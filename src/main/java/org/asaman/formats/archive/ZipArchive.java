@@ -154,8 +154,8 @@ public final class ZipArchive implements AutoCloseable {
     List<ZipMember> centralDirectory = new ArrayList<>();
     Set<String> seenFiles = new HashSet<>();
     long start = endRecord.directoryOffset();
-    BufferedHeaderReader headers =
-        new BufferedHeaderReader(channel, start, start + endRecord.directorySize(), 1 << 16);
+    ZipHeaderBuffer headers =
+        new ZipHeaderBuffer(channel, start, start + endRecord.directorySize(), 1 << 16);
     for (long i = 0; i < endRecord.entryCount(); i++) {
       ZipMember member = new ZipHeaderReader(channel, rules).readCentralHeader(headers);
       if (!allowDuplicates || !member.isRegularFile() || seenFiles.add(member.name())) {

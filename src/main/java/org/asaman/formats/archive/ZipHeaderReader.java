@@ -15,7 +15,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
 
   /// Reads the next central directory header. The member's data offset stays 0 until
   /// [#readLocalHeader] fills it in.
-  ZipMember readCentralHeader(BufferedHeaderReader reader) throws IOException {
+  ZipMember readCentralHeader(ZipHeaderBuffer reader) throws IOException {
     String truncatedMessage = "has a central directory that is too short";
     long offset = reader.position();
     ByteBuffer fields = readFully(reader, ZipConstants.CENTRAL_HEADER_SIZE, "", truncatedMessage);
@@ -63,7 +63,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
   /// Reads the next `length` bytes as a little-endian buffer, or rejects the archive with
   /// `truncatedMessage` if fewer remain.
   private ByteBuffer readFully(
-      BufferedHeaderReader reader, int length, String memberName, String truncatedMessage)
+      ZipHeaderBuffer reader, int length, String memberName, String truncatedMessage)
       throws IOException {
     byte[] bytes = reader.read(length);
     if (bytes.length < length) {
@@ -122,8 +122,7 @@ record ZipHeaderReader(FileChannel channel, ArchiveValidationRules rules) {
   ZipMember readLocalHeader(ZipMember member, long limit) throws IOException {
     String memberName = member.name();
     String overlapMessage = "overlaps what follows it";
-    BufferedHeaderReader reader =
-        new BufferedHeaderReader(channel, member.localOffset(), limit, 256);
+    ZipHeaderBuffer reader = new ZipHeaderBuffer(channel, member.localOffset(), limit, 256);
     ByteBuffer fields =
         readFully(reader, ZipConstants.LOCAL_HEADER_SIZE, memberName, overlapMessage);
     if (fields.getInt(0) != ZipConstants.LOCAL_SIGNATURE) {

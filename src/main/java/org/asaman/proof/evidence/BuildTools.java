@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -108,7 +108,7 @@ public record BuildTools(
             unknown(
                 fileName,
                 Digest.ofFile(file).hash(),
-                Optional.of(file).filter(wheel -> !WheelInventory.hasRecord(wheel))));
+                Optional.of(file).filter(wheel -> !AvailableWheelInventory.hasRecord(wheel))));
       } else {
         return Optional.empty();
       }

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
@@ -39,7 +39,7 @@ public final class EvidenceArchive {
   private final SortedMap<String, CanonicalZipWriter.Content> members = new TreeMap<>();
   private final List<ShippedWheel> wheels = new ArrayList<>();
   private final Source source;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Path folder;
   private final Author author;
 
@@ -49,7 +49,7 @@ public final class EvidenceArchive {
     Optional<Path> file(String project, String name, String sha256, Optional<URI> url);
   }
 
-  public EvidenceArchive(CacheStore store, Source source, Author author) {
+  public EvidenceArchive(DiskCacheStore store, Source source, Author author) {
     this.store = store;
     this.source = source;
     this.author = author;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.PackageIndexOptions;
@@ -199,7 +199,7 @@ public record Witnesses(
   }
 
   /// Downloads the different wheel that a builder made; empty if that fails.
-  public Optional<Digest> other(Vote vote, CacheStore store) {
+  public Optional<Digest> other(Vote vote, DiskCacheStore store) {
     return vote.other()
         .flatMap(wheel ->
             trust.builders().stream()
@@ -209,7 +209,7 @@ public record Witnesses(
   }
 
   private Optional<Digest> fetch(
-      TrustedBuildersConfig.TrustedBuilder builder, Votes.File wheel, CacheStore store) {
+      TrustedBuildersConfig.TrustedBuilder builder, Votes.File wheel, DiskCacheStore store) {
     Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
         new DistributionFile(

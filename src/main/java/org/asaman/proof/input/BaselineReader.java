@@ -17,14 +17,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -72,12 +72,12 @@ public final class BaselineReader {
     this.listener = listener;
   }
 
-  public LockDiff compare(List<RequirementsForInterpreter> inputs, CacheStore store) {
+  public LockDiff compare(List<InterpreterFilteredRequirements> inputs, DiskCacheStore store) {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
-    ProgressListener withoutRepeats = BuildService.deduplicateMessages(listener);
-    for (RequirementsForInterpreter input : inputs) {
+    ProgressListener withoutRepeats = WheelBuildService.deduplicateMessages(listener);
+    for (InterpreterFilteredRequirements input : inputs) {
       try (ScratchFolder scratch = store.createScratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
         Path today =
@@ -102,7 +102,7 @@ public final class BaselineReader {
       }
     }
     // Another project may have accepted what is new in this one.
-    for (RequirementsForInterpreter input : inputs) {
+    for (InterpreterFilteredRequirements input : inputs) {
       onAllPlatforms(input)
           .filter(one ->
               byProject.size() > 1
@@ -114,13 +114,13 @@ public final class BaselineReader {
         new Since(baseline.reference(), List.copyOf(loosened)), known, lines, direct);
   }
 
-  private static Path project(RequirementsForInterpreter input) {
+  private static Path project(InterpreterFilteredRequirements input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
 
-  private Stream<Dependency> onAllPlatforms(RequirementsForInterpreter input) {
+  private Stream<Dependency> onAllPlatforms(InterpreterFilteredRequirements input) {
     List<RequirementLine> others =
         behindMarkers.isEmpty()
             ? List.of()
@@ -129,10 +129,11 @@ public final class BaselineReader {
         dependencies(input), others.stream().flatMap(line -> Dependency.of(line).stream()));
   }
 
-  private List<Dependency> ofFile(RequirementsForInterpreter input, Path older) throws IOException {
+  private List<Dependency> ofFile(InterpreterFilteredRequirements input, Path older)
+      throws IOException {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
-    RequirementsForInterpreter old =
+    InterpreterFilteredRequirements old =
         read(
             older,
             UnixFileOwnership.readConfigBeside(
@@ -152,7 +153,8 @@ public final class BaselineReader {
   }
 
   private List<Dependency> ofRevision(
-      RequirementsForInterpreter input, Path today, Baseline.Earlier earlier) throws IOException {
+      InterpreterFilteredRequirements input, Path today, Baseline.Earlier earlier)
+      throws IOException {
     ProjectConfig now =
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
     ProjectConfig before;
@@ -171,7 +173,7 @@ public final class BaselineReader {
       }
       earlier.completeIncludes(
           new DependencyFileReader(baseline.environment(), python::markers, selection));
-      RequirementsForInterpreter old = read(earlier.file(), before.verify());
+      InterpreterFilteredRequirements old = read(earlier.file(), before.verify());
       if (!compareIndexes(
           input,
           indexes(earlier.file(), indexOptions(old)).map(earlier::relocate).toList(),
@@ -217,17 +219,17 @@ public final class BaselineReader {
     return settings;
   }
 
-  private RequirementsForInterpreter read(Path file, VerificationConfig settings) {
+  private InterpreterFilteredRequirements read(Path file, VerificationConfig settings) {
     GroupAndExtraSelection chosen =
         selection.withAll(
             settings.isEnabled(BooleanVerificationSetting.ALL_GROUPS),
             settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
-    RequirementsForInterpreter input =
+    InterpreterFilteredRequirements input =
         new ParsedProjectFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());
     lines.addAll(input.lines());
     return !behindMarkers.isEmpty()
-        ? new RequirementsForInterpreter(
+        ? new InterpreterFilteredRequirements(
             input.path(),
             input.file(),
             Stream.concat(
@@ -245,19 +247,19 @@ public final class BaselineReader {
     return Dependency.of(old).filter(one -> behindMarkers.contains(one.release())).isPresent();
   }
 
-  private static Stream<Dependency> dependencies(RequirementsForInterpreter input) {
+  private static Stream<Dependency> dependencies(InterpreterFilteredRequirements input) {
     return input.lines().stream().flatMap(line -> Dependency.of(line).stream());
   }
 
   /// Under `no-binary`, nobody verified the wheels of a dependency.
-  private static Stream<Dependency> withWheels(RequirementsForInterpreter input) {
+  private static Stream<Dependency> withWheels(InterpreterFilteredRequirements input) {
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
     return dependencies(input).filter(one -> !noBinary.test(one.release().name()));
   }
 
   /// Notes a change, and returns whether they are the same.
   private boolean compareIndexes(
-      RequirementsForInterpreter input, List<String> before, List<String> after) {
+      InterpreterFilteredRequirements input, List<String> before, List<String> after) {
     if (!before.equals(after)) {
       loosened.add(
           new SettingChange(
@@ -286,7 +288,7 @@ public final class BaselineReader {
                     .stream()));
   }
 
-  private static Stream<String> indexOptions(RequirementsForInterpreter input) {
+  private static Stream<String> indexOptions(InterpreterFilteredRequirements input) {
     Set<PipOption> places =
         Set.of(
             PipOption.INDEX_URL,
@@ -319,7 +321,7 @@ public final class BaselineReader {
   }
 
   private List<Dependency> unreadable(
-      RequirementsForInterpreter input, Baseline.Earlier earlier, AsamanException cause) {
+      InterpreterFilteredRequirements input, Baseline.Earlier earlier, AsamanException cause) {
     return allNew(
         input,
         baseline
@@ -328,7 +330,7 @@ public final class BaselineReader {
             + ")");
   }
 
-  private List<Dependency> allNew(RequirementsForInterpreter input, String why) {
+  private List<Dependency> allNew(InterpreterFilteredRequirements input, String why) {
     listener.warn("all of " + input.path() + " counts as new: " + why);
     return List.of();
   }

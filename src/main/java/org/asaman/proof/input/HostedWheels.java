@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.PackageIndexClient;
@@ -29,7 +29,7 @@ import org.asaman.proof.model.Publisher;
 import org.asaman.proof.recipe.Recipe;
 
 /// Finds and fetches the wheels that an index hosts.
-public record HostedWheels(CacheStore store, PackageIndexClient index) {
+public record HostedWheels(DiskCacheStore store, PackageIndexClient index) {
   private static final ProjectName SETUPTOOLS = ProjectName.of("setuptools");
 
   /// Which of a release's wheels are meant.

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -25,12 +25,12 @@ import org.asaman.proof.model.VerificationResult;
 
 /// Collects what an installer may take from the input files and a run does not verify.
 public record InputCoverage(
-    List<RequirementsForInterpreter> inputs,
+    List<InterpreterFilteredRequirements> inputs,
     PythonInterpreter python,
     HostedWheels hosted,
     ProgressListener listener) {
   /// Refuses files that list nothing, as a failed export leaves them.
-  static void requireContent(List<RequirementsForInterpreter> inputs) {
+  static void requireContent(List<InterpreterFilteredRequirements> inputs) {
     if (lackContent(inputs)) {
       throw AsamanException.badFile(
           inputs.getFirst().path(),
@@ -40,7 +40,7 @@ public record InputCoverage(
   }
 
   /// A lock file, or a file with a resolver's header, can state that a project has no dependencies.
-  private static boolean lackContent(List<RequirementsForInterpreter> inputs) {
+  private static boolean lackContent(List<InterpreterFilteredRequirements> inputs) {
     return !inputs.isEmpty()
         && inputs.stream()
             .allMatch(input ->
@@ -69,7 +69,7 @@ public record InputCoverage(
     Set<Coverage.LeftOut> leftOut = new LinkedHashSet<>(wheels);
     warnOfHashes(leftOut);
     Set<String> groups = new TreeSet<>();
-    for (RequirementsForInterpreter input : inputs) {
+    for (InterpreterFilteredRequirements input : inputs) {
       SkippedDependencyReport omitted = input.omissions();
       leftOut.addAll(entries(Coverage.Reason.MARKER, omitted.byMarker()));
       leftOut.addAll(entries(Coverage.Reason.GROUP, omitted.byGroup()));

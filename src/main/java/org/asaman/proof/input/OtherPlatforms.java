@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
@@ -23,7 +23,7 @@ final class OtherPlatforms {
   private OtherPlatforms() {}
 
   static List<RequirementLine> lines(
-      RequirementsForInterpreter input, GroupAndExtraSelection selection) {
+      InterpreterFilteredRequirements input, GroupAndExtraSelection selection) {
     List<Problem> problems = new ArrayList<>();
     RequirementsFile file =
         DependencyFileReader.isLock(input.path())

@@ -3,7 +3,7 @@ package org.asaman.proof.input;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.requirements.RequirementLine;
@@ -15,7 +15,7 @@ import org.asaman.proof.stress.Verdict;
 /// @param input names the indexes
 public record SyncedWheels(
     BuildRequest request,
-    RequirementsForInterpreter input,
+    InterpreterFilteredRequirements input,
     List<Own> built,
     List<Published> published) {
   /// A wheel that the project builds.

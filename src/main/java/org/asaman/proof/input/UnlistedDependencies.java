@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -86,7 +86,7 @@ public record UnlistedDependencies(
 
   /// One requirement on each line. It is cached, so that later runs open no wheel.
   private String requiresDist(Artifact wheel, boolean download) {
-    CacheStore store = hosted.store();
+    DiskCacheStore store = hosted.store();
     Optional<String> known = store.findText(key(wheel.sha256()));
     if (known.isPresent()) {
       return known.get();
@@ -105,7 +105,8 @@ public record UnlistedDependencies(
   }
 
   /// Keeps what a wheel requires, for those who have it open anyway.
-  public static String remember(CacheStore store, String sha256, PackageMetadataHeaders metadata) {
+  public static String remember(
+      DiskCacheStore store, String sha256, PackageMetadataHeaders metadata) {
     String text =
         metadata.values("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Release;
 
 /// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
 /// has that release.
-record UnpublishedReleases(PackageIndexClient index, CacheStore store) {
+record UnpublishedReleases(PackageIndexClient index, DiskCacheStore store) {
   Original.OnDisk withSource(Original.OnDisk wheel) {
     Release release = wheel.release();
     Predicate<DistributionFile> own =
@@ -34,7 +34,7 @@ record UnpublishedReleases(PackageIndexClient index, CacheStore store) {
   }
 
   /// Describes a file as an index would.
-  static DistributionFile listed(Path file, CacheStore store) {
+  static DistributionFile listed(Path file, DiskCacheStore store) {
     Digest content = store.putFile(file);
     store.indexBySha256(content);
     return new DistributionFile(

@@ -19,13 +19,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FolderArgumentExpander;
-import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -115,9 +115,9 @@ public final class VerifyTargets {
 
   /// Call it after [#resolve].
   public void leaveOutUnchanged(
-      BuildService.RebuildSession builds,
+      WheelBuildService.RebuildSession builds,
       GroupAndExtraSelection selection,
-      CacheStore store,
+      DiskCacheStore store,
       ProgressListener listener) {
     diff =
         baseline.map(earlier ->
@@ -328,7 +328,7 @@ public final class VerifyTargets {
   }
 
   /// Adds what the files list, and the newest release of each project that was named alone.
-  public void resolve(BuildService.RebuildSession builds, ProgressListener listener) {
+  public void resolve(WheelBuildService.RebuildSession builds, ProgressListener listener) {
     for (ProjectName name : newest) {
       Release release = NewestRelease.of(name, builds.index(), builds.python());
       listener.note("verifying " + release.displayName() + ", the newest release for this Python");
@@ -341,7 +341,7 @@ public final class VerifyTargets {
                 && isReleaseFolder(wheel.path().resolveSibling(""))
             ? unpublished.withSource(wheel)
             : original);
-    List<RequirementsForInterpreter> inputs = builds.inputs();
+    List<InterpreterFilteredRequirements> inputs = builds.inputs();
     inputs.stream()
         .filter(input -> pipes.contains(input.path()))
         .forEach(input -> InputCoverage.requireContent(List.of(input)));
@@ -356,10 +356,10 @@ public final class VerifyTargets {
 
   /// A wheel is left out only if no target leads to it.
   private void findNoBinary(
-      List<RequirementsForInterpreter> inputs, PublishedWheelRebuilder builds) {
+      List<InterpreterFilteredRequirements> inputs, PublishedWheelRebuilder builds) {
     Set<ProjectName> withWheels = new HashSet<>();
     dependencies.forEach(one -> withWheels.add(one.release().name()));
-    for (RequirementsForInterpreter input : inputs) {
+    for (InterpreterFilteredRequirements input : inputs) {
       List<ProjectName> names =
           input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
       List<ProjectName> built =
@@ -377,7 +377,7 @@ public final class VerifyTargets {
   }
 
   /// pip joins the options of all files that it gets, so one can undo the `--no-binary` of another.
-  private static boolean allowsWheels(RequirementsForInterpreter input) {
+  private static boolean allowsWheels(InterpreterFilteredRequirements input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
         .anyMatch(use -> use.option() == PipOption.ONLY_BINARY || use.value().contains(":none:"));
@@ -385,7 +385,7 @@ public final class VerifyTargets {
 
   /// Adds the packages whose markers do not hold here.
   public void addOtherPlatforms(
-      List<RequirementsForInterpreter> inputs, GroupAndExtraSelection selection) {
+      List<InterpreterFilteredRequirements> inputs, GroupAndExtraSelection selection) {
     Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
     inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
     dropRepeated();
@@ -395,7 +395,7 @@ public final class VerifyTargets {
         .forEach(behindMarkers::add);
   }
 
-  private void addLines(RequirementsForInterpreter input, List<RequirementLine> lines) {
+  private void addLines(InterpreterFilteredRequirements input, List<RequirementLine> lines) {
     Map<String, List<RequirementLine>> byName =
         listed.computeIfAbsent(input.path(), _ -> new HashMap<>());
     for (RequirementLine line : lines) {
@@ -419,7 +419,7 @@ public final class VerifyTargets {
   }
 
   private void warnOfUnreadFiles(
-      List<RequirementsForInterpreter> inputs, ProgressListener listener) {
+      List<InterpreterFilteredRequirements> inputs, ProgressListener listener) {
     inputs.stream()
         .flatMap(input -> input.file().files().stream())
         .forEach(file -> read.add(file.toAbsolutePath().normalize()));

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.PackageIndexClient;
@@ -35,13 +35,13 @@ import org.asaman.proof.model.Dependency;
 /// Installers rank wheels differently, and differ on yanked files and `requires-python`. So nothing
 /// is ranked here.
 public record WheelSelector(
-    CacheStore store,
+    DiskCacheStore store,
     PackageIndexClient index,
     InstallableNames names,
     HostedWheels.Kind kind,
     boolean allPlatforms) {
   public WheelSelector(
-      CacheStore store,
+      DiskCacheStore store,
       PackageIndexClient index,
       PythonInterpreter python,
       HostedWheels.Kind kind) {
@@ -50,7 +50,7 @@ public record WheelSelector(
 
   /// @param allPlatforms whether installers on other systems and for other Pythons count too
   public WheelSelector(
-      CacheStore store,
+      DiskCacheStore store,
       PackageIndexClient index,
       PythonInterpreter python,
       HostedWheels.Kind kind,

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildResult;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.model.Difference;
 

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildResult;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.compare.Comparer;
@@ -16,7 +16,7 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 
 /// Holds the wheels of rebuilds against each other: as they would be handed out, or as the backend
 /// wrote them.
-record RebuildComparer(CacheStore store, boolean raw) {
+record RebuildComparer(DiskCacheStore store, boolean raw) {
 
   private Digest digest(RebuildResult.Wheel wheel) {
     return raw ? wheel.rawDigest() : wheel.digest();

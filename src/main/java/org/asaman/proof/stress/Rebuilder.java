@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildResult;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -33,7 +33,7 @@ import org.asaman.proof.stress.Verdict.Rebuild;
 ///   enough for these
 /// @param clusters where wheels are built again, instead of here with all varied
 public record Rebuilder(
-    ReproducibilityTestRebuilder rebuilds,
+    VariedConditionsWheelRebuilder rebuilds,
     Set<Variation> asked,
     boolean naked,
     boolean sandbox,
@@ -207,7 +207,7 @@ public record Rebuilder(
         if (noClock.isEmpty()) {
           return varied(Variation.DECIDING, "");
         }
-      } catch (ReproducibilityTestRebuilder.FakeClockTimeoutException _) {
+      } catch (VariedConditionsWheelRebuilder.FakeClockTimeoutException _) {
         made.clear();
         notes.clear();
         noClock = Optional.of("its build hangs with libfaketime");

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 
@@ -17,7 +17,7 @@ public record Stress(Set<Variation> vary, boolean naked, CachePolicy cachePolicy
 
   /// Gives a verdict for each wheel. With `place`, the wheels go into the output folder too.
   public List<Verdict> run(
-      BuildService service, BuildRequest request, boolean place, ProgressListener listener)
+      WheelBuildService service, BuildRequest request, boolean place, ProgressListener listener)
       throws InterruptedException {
     boolean sandbox = request.sandbox() != SandboxKind.NONE;
     return service

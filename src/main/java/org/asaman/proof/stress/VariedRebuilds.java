@@ -2,15 +2,16 @@ package org.asaman.proof.stress;
 
 import java.util.Collection;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder.RebuildResult;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder.RebuildResult;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 
 /// Rebuilds one wheel with variations.
 ///
 /// @param freeNames whether temporary files have names of their own, as without protection
-record VariedRebuilds(ReproducibilityTestRebuilder rebuilds, BuiltWheel ready, boolean freeNames) {
+record VariedRebuilds(
+    VariedConditionsWheelRebuilder rebuilds, BuiltWheel ready, boolean freeNames) {
   /// Where the clock stands still when it is not what is varied.
   private static final String STOPPED = "2027-02-03T04:05:06Z";
 

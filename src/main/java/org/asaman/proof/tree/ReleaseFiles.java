@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
@@ -40,7 +40,7 @@ public final class ReleaseFiles implements AutoCloseable {
   /// Reads a wheel or a source distribution, depending on its name.
   ///
   /// @throws AsamanException if the archive is malformed or too large
-  public static ReleaseFiles read(String fileName, Path archive, CacheStore store) {
+  public static ReleaseFiles read(String fileName, Path archive, DiskCacheStore store) {
     if (fileName.endsWith(".whl")) {
       WheelTree wheel = new WheelTree(fileName, archive);
       return new ReleaseFiles(fileName, wheel, wheel::close);

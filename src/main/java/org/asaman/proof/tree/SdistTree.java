@@ -23,7 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.SourceArchiveReader;
@@ -41,7 +41,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
 
   private final String fileName;
   private final Path archive;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Map<String, String> links = new TreeMap<>();
   private final NavigableMap<String, Fingerprint> files = new TreeMap<>();
   private final Map<Fingerprint, byte[]> kept = new HashMap<>();
@@ -53,7 +53,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   private long keptBytes;
   private @Nullable Path copy;
 
-  private SdistTree(String fileName, Path archive, CacheStore store) {
+  private SdistTree(String fileName, Path archive, DiskCacheStore store) {
     this.fileName = fileName;
     this.archive = archive;
     this.store = store;
@@ -62,7 +62,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   /// Reads an archive in one pass.
   ///
   /// @throws AsamanException if the archive is malformed or too large
-  public static SdistTree read(String fileName, Path archive, CacheStore store) {
+  public static SdistTree read(String fileName, Path archive, DiskCacheStore store) {
     SdistTree sdist = new SdistTree(fileName, archive, store);
     sdist.links.putAll(sdist.pass(sdist::add));
     sdist.follow();

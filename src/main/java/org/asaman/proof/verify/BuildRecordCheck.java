@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -53,7 +53,7 @@ import org.asaman.proof.stress.Verdict;
 ///
 /// @param synced the wheels of a synced project, most of which are already rebuilt
 record BuildRecordCheck(
-    BuildService service,
+    WheelBuildService service,
     PackageIndexClient index,
     Optional<Witnesses> witnesses,
     RebuildMode rebuild,
@@ -205,7 +205,7 @@ record BuildRecordCheck(
 
   private VerificationResult compared(
       VerificationResult result, Path own, String builder, Digest other) {
-    CacheStore store = service.store();
+    DiskCacheStore store = service.store();
     try (ScratchFolder folder = store.createScratchFolder("other")) {
       Path theirs = folder.resolve("other.whl");
       store.materialize(other, theirs);

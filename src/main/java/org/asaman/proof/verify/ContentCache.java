@@ -2,7 +2,7 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Rule;
@@ -10,7 +10,7 @@ import org.asaman.proof.model.Screening;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Remembers comparisons without a build. They depend only on the two files and the rules.
-record ContentCache(CacheStore store, String program) {
+record ContentCache(DiskCacheStore store, String program) {
   private record Entry(
       List<FindingJson> findings,
       List<FindingJson> notes,

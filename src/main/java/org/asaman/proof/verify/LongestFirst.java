@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
@@ -19,7 +19,7 @@ final class LongestFirst {
   static <R> List<R> run(
       int jobs,
       List<ReleasePlan> plans,
-      CacheStore store,
+      DiskCacheStore store,
       ParallelTasks.InterruptibleFunction<ReleasePlan, R> work)
       throws InterruptedException {
     List<Job> queue =
@@ -36,7 +36,7 @@ final class LongestFirst {
   }
 
   /// Sizes come from the files that were already downloaded, so this asks no index.
-  private static Job job(int place, ReleasePlan plan, CacheStore store) {
+  private static Job job(int place, ReleasePlan plan, DiskCacheStore store) {
     boolean compiles = false;
     long bytes = 0;
     for (Original original : plan.wheels()) {

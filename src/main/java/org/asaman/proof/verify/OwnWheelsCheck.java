@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -40,7 +40,7 @@ import org.asaman.proof.policy.Verification;
 final class OwnWheelsCheck {
   private final InstalledCheck check;
   private final VirtualEnvironment environment;
-  private final WheelInventory folder;
+  private final AvailableWheelInventory folder;
   private final Optional<LockedPackages> lock;
 
   /// The wheel that each package is compared with, and its result unless a file differs.
@@ -49,7 +49,7 @@ final class OwnWheelsCheck {
   private final SortedMap<Release, VerificationResult> results = new TreeMap<>();
   private final List<Coverage.LeftOut> leftOut = new ArrayList<>();
 
-  OwnWheelsCheck(InstalledCheck check, WheelInventory folder) {
+  OwnWheelsCheck(InstalledCheck check, AvailableWheelInventory folder) {
     this.check = check;
     this.environment = check.environment();
     this.folder = folder;
@@ -161,7 +161,7 @@ final class OwnWheelsCheck {
   }
 
   private void identifyAmongOurs(Release release) {
-    Optional<WheelInventory.CheckedWheel> ours =
+    Optional<AvailableWheelInventory.CheckedWheel> ours =
         folder.wheelsOf(release).stream()
             .min(
                 Comparator.comparingLong(wheel -> check.compare(release, wheel.file()).distance()));
@@ -171,7 +171,7 @@ final class OwnWheelsCheck {
             .isPresent();
     Optional<Path> published = same ? Optional.empty() : published(release);
     published
-        .or(() -> ours.map(WheelInventory.CheckedWheel::file))
+        .or(() -> ours.map(AvailableWheelInventory.CheckedWheel::file))
         .ifPresent(wheel -> wheels.put(release, wheel));
     String what = published.isPresent() ? "the published wheel is installed" : "is installed";
     if (ours.isEmpty()) {
@@ -224,10 +224,11 @@ final class OwnWheelsCheck {
         .isEmpty();
   }
 
-  private VerificationResult equal(WheelInventory.CheckedWheel wheel) {
+  private VerificationResult equal(AvailableWheelInventory.CheckedWheel wheel) {
     Artifact artifact = Artifact.of(WheelName.of(wheel.file()), wheel.hash().hex());
     List<Cause> causes =
-        WheelInventory.hasRecord(wheel.file()) || folder.needsNoBuildRecord().test(wheel.file())
+        AvailableWheelInventory.hasRecord(wheel.file())
+                || folder.needsNoBuildRecord().test(wheel.file())
             ? List.of()
             : List.of(Cause.NO_RECORD);
     return VerificationResult.of(

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.plan.RequirementsForInterpreter;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -51,7 +51,7 @@ final class PublishedRun {
 
   PublishedRun(
       VerifyTargets targets,
-      BuildService.RebuildSession builds,
+      WheelBuildService.RebuildSession builds,
       CheckSequence checks,
       VerifyOptions options,
       ProgressListener listener) {
@@ -187,7 +187,8 @@ final class PublishedRun {
   }
 
   /// Complete once [#run] has returned.
-  Coverage coverage(List<RequirementsForInterpreter> inputs, List<VerificationResult> results) {
+  Coverage coverage(
+      List<InterpreterFilteredRequirements> inputs, List<VerificationResult> results) {
     return new InputCoverage(inputs, python, hosted, listener).report(results, leftOut);
   }
 
@@ -214,7 +215,7 @@ final class PublishedRun {
 
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
   static PythonInterpreter interpreter(
-      BuildService.RebuildSession builds, List<VirtualEnvironment> environments) {
+      WheelBuildService.RebuildSession builds, List<VirtualEnvironment> environments) {
     List<PythonInterpreter> all =
         builds.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
     if (environments.isEmpty()) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -38,7 +38,7 @@ final class QuickCheck {
   private static final int COMPARISONS_AT_ONCE = 2;
 
   private final HostedWheels hosted;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final ContentCache cache;
   private final Semaphore comparing = new Semaphore(COMPARISONS_AT_ONCE);
 

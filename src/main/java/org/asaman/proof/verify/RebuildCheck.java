@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.proof.check.rebuild.Pythons;
 import org.asaman.proof.check.rebuild.Reproducer;
@@ -34,7 +34,7 @@ record RebuildCheck(
     RebuildMode rebuild,
     Map<Original, Lazy<Votes>> asked) {
   static RebuildCheck of(
-      BuildService.RebuildSession builds,
+      WheelBuildService.RebuildSession builds,
       HostedWheels hosted,
       VerifyOptions options,
       Optional<Witnesses> witnesses,

@@ -4,7 +4,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
@@ -17,7 +17,8 @@ import org.asaman.proof.model.VerificationResult;
 ///
 /// @param scope those of the conditions that a run without builds knows too
 /// @param toolchain what else may decide a result that is not good
-record ResultCache(CacheStore store, String conditions, String scope, Supplier<String> toolchain) {
+record ResultCache(
+    DiskCacheStore store, String conditions, String scope, Supplier<String> toolchain) {
   Optional<VerificationResult> find(Original wheel) {
     return identity(wheel)
         .flatMap(text -> store.findText(key(text, true)).or(() -> store.findText(key(text, false))))

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.digest.Digest;
@@ -32,7 +32,7 @@ final class SelectionCache {
   /// The public index lets installers keep its pages this long.
   private static final Duration FRESH = Duration.ofMinutes(10);
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PackageIndexClient index;
   private final WheelSelector selector;
   private final String conditions;

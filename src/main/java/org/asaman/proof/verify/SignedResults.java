@@ -2,7 +2,7 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.proof.evidence.EvidenceFolder;
@@ -24,7 +24,7 @@ import org.asaman.proof.recipe.RebuildAttempt;
 /// @param recorded those among them that asaman built, with their records
 /// @param store has the statements of others
 public record SignedResults(
-    List<VerificationResult> wheels, List<WheelWithBuildRecord> recorded, CacheStore store) {
+    List<VerificationResult> wheels, List<WheelWithBuildRecord> recorded, DiskCacheStore store) {
   private static final int MAX_NOTES = 100;
 
   /// Of a wheel that is not the published one, or that could not be rebuilt, there is nothing to

@@ -14,8 +14,8 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.plan.RequirementsForInterpreter;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.ProjectConfig;
@@ -61,8 +61,8 @@ final class SourceCheck {
   private record ScreenedSource(RepositoryOutcome outcome, Rest rest) {}
 
   SourceCheck(
-      BuildService service,
-      BuildService.RebuildSession builds,
+      WheelBuildService service,
+      WheelBuildService.RebuildSession builds,
       VerifyOptions options,
       ProgressListener listener) {
     hosted = new HostedWheels(service.store(), builds.index());
@@ -75,7 +75,7 @@ final class SourceCheck {
             listener);
     config =
         builds.inputs().stream()
-            .map(RequirementsForInterpreter::config)
+            .map(InterpreterFilteredRequirements::config)
             .findFirst()
             .orElse(ProjectConfig.NONE);
     pythons =

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
@@ -22,7 +22,7 @@ import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -55,7 +55,8 @@ import org.asaman.proof.policy.Verification;
 import org.asaman.proof.verify.CheckSequence.Depth;
 
 /// The one way to verify wheels, for `asaman verify`, `evidence` and `serve`.
-public record Verifier(BuildService service, VerifyOptions options, ProgressListener listener) {
+public record Verifier(
+    WheelBuildService service, VerifyOptions options, ProgressListener listener) {
 
   /// Checks all targets, and has the policy decide on each result.
 
@@ -93,7 +94,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
           && (options.rebuild() == RebuildMode.ALWAYS || options.trust().isEmpty())) {
         service.requireSandbox(request);
       }
-      try (BuildService.RebuildSession builds =
+      try (WheelBuildService.RebuildSession builds =
           builds(
               VerificationPythonFinder.Scope.allIf(
                   !options.quick() || !targets.environments.isEmpty()))) {
@@ -119,12 +120,12 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     results.addAll(0, synced.faults());
     if (!targets.recorded.isEmpty()) {
       results.addAll(
-          new Verifier(service, options, BuildService.deduplicateMessages(listener))
+          new Verifier(service, options, WheelBuildService.deduplicateMessages(listener))
               .verifyRecorded(targets.recorded, locks.get()));
     }
     for (SyncedWheels wheels : synced.wheels()) {
       results.addAll(
-          new Verifier(service, options, BuildService.deduplicateMessages(listener))
+          new Verifier(service, options, WheelBuildService.deduplicateMessages(listener))
               .verifySynced(wheels));
     }
     return options.policy().decide(onceEach(results), coverage);
@@ -136,7 +137,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     VerificationPythonFinder.Scope pythonScope =
         VerificationPythonFinder.Scope.allIf(
             options.policy().requiresRepository() || onlyBinary.rebuildsAny());
-    try (BuildService.RebuildSession builds =
+    try (WheelBuildService.RebuildSession builds =
         service.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans = new ArrayList<>();
@@ -168,7 +169,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// Compares the published wheels of a synced project with their source distributions, as
   /// `--quick` does.
   public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
-    try (BuildService.RebuildSession builds =
+    try (WheelBuildService.RebuildSession builds =
         service.openRebuildSession(
             wheels.request(), wheels.input(), VerificationPythonFinder.Scope.TARGET, listener)) {
       WheelSelector selector = selector(builds);
@@ -179,7 +180,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     }
   }
 
-  private WheelSelector selector(BuildService.RebuildSession builds) {
+  private WheelSelector selector(WheelBuildService.RebuildSession builds) {
     return new WheelSelector(
         service.store(), builds.index(), builds.python(), HostedWheels.Kind.BEST, true);
   }
@@ -203,7 +204,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   private List<VerificationResult> verifyRecorded(
       List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder locks)
       throws InterruptedException {
-    try (BuildService.RebuildSession builds =
+    try (WheelBuildService.RebuildSession builds =
         builds(VerificationPythonFinder.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
           .run(
@@ -214,9 +215,9 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   /// Compares an environment with the user's own wheels.
-  public Verification compare(VirtualEnvironment environment, WheelInventory wheels)
+  public Verification compare(VirtualEnvironment environment, AvailableWheelInventory wheels)
       throws InterruptedException {
-    try (BuildService.RebuildSession builds = builds()) {
+    try (WheelBuildService.RebuildSession builds = builds()) {
       HostedWheels hosted = new HostedWheels(service.store(), builds.index());
       PythonInterpreter python = PublishedRun.interpreter(builds, List.of(environment));
       return new OwnWheelsCheck(
@@ -229,7 +230,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
 
   /// The default interpreter does not count as named: an activated environment chooses it.
   private BasePython basePython(
-      VirtualEnvironment environment, BuildService.RebuildSession builds) {
+      VirtualEnvironment environment, WheelBuildService.RebuildSession builds) {
     Stream<PythonInterpreter> named =
         builds.rebuilders().stream()
             .map(PublishedWheelRebuilder::interpreter)
@@ -264,7 +265,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   public VerificationResult verify(WheelName name, String sha256, boolean again)
       throws InterruptedException {
 
-    try (BuildService.RebuildSession builds = builds()) {
+    try (WheelBuildService.RebuildSession builds = builds()) {
       CheckSequence checks = checks(builds);
       Digest content =
           checks.index().fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
@@ -285,7 +286,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// Compares one source distribution with its repository, which the policy must ask for.
   public RepositoryOutcome compareSource(Release release, String sha256)
       throws InterruptedException {
-    try (BuildService.RebuildSession builds = builds()) {
+    try (WheelBuildService.RebuildSession builds = builds()) {
       List<ReleasePlan> plan = List.of(ReleasePlan.ofSdist(Dependency.of(release, sha256)));
       return checks(builds)
           .run(plan, _ -> Depth.REBUILD, _ -> {})
@@ -297,11 +298,11 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
 
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
-  public BuildService.RebuildSession builds() throws InterruptedException {
+  public WheelBuildService.RebuildSession builds() throws InterruptedException {
     return builds(VerificationPythonFinder.Scope.ALL);
   }
 
-  private BuildService.RebuildSession builds(VerificationPythonFinder.Scope pythonScope)
+  private WheelBuildService.RebuildSession builds(VerificationPythonFinder.Scope pythonScope)
       throws InterruptedException {
     return service.openRebuildSession(options.request(), selection(), pythonScope, listener);
   }
@@ -315,12 +316,12 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
             settings.isEnabled(BooleanVerificationSetting.ALL_EXTRAS));
   }
 
-  private CheckSequence checks(BuildService.RebuildSession builds) {
+  private CheckSequence checks(WheelBuildService.RebuildSession builds) {
     return checks(builds, new IdentityHashMap<>());
   }
 
   private CheckSequence checks(
-      BuildService.RebuildSession builds,
+      WheelBuildService.RebuildSession builds,
       IdentityHashMap<WheelRebuildRequest, SyncedWheels.Own> own) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
@@ -333,11 +334,11 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
             ? Optional.of(new SourceCheck(service, builds, options, listener))
             : Optional.empty(),
         options,
-        BuildService.deduplicateMessages(listener));
+        WheelBuildService.deduplicateMessages(listener));
   }
 
   private Optional<Witnesses> witnesses(PackageIndexClient index) {
-    CacheStore store = service.store();
+    DiskCacheStore store = service.store();
     return options
         .trust()
         .map(trust ->

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildDurationCache;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -46,14 +46,14 @@ final class BuildAnnouncer implements ProgressListener {
 
   private final SyncPlan plan;
   private final PublishedWheelFinder publishedWheels;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final ProgressListener listener;
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
 
   BuildAnnouncer(
       SyncPlan plan,
       PublishedWheelFinder publishedWheels,
-      CacheStore store,
+      DiskCacheStore store,
       ProgressListener listener) {
     this.plan = plan;
     this.publishedWheels = publishedWheels;

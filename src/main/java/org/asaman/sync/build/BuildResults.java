@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.ProjectName;
@@ -36,7 +36,8 @@ public record BuildResults(
   }
 
   /// Returns a copy that includes the finished and failed builds of one Python and platform.
-  BuildResults with(PythonBuildTarget target, List<PackageBuildOutcome> added, CacheStore store) {
+  BuildResults with(
+      PythonBuildTarget target, List<PackageBuildOutcome> added, DiskCacheStore store) {
     Map<ProjectName, PythonBuildTarget> failed = new HashMap<>(failedOn);
     List<WheelFile> wheels = new ArrayList<>();
     for (PackageBuildOutcome outcome : added) {

@@ -10,8 +10,8 @@ import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.WheelDownloadPlan;
-import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.SingleTargetBuildPlan;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -21,7 +21,7 @@ import org.asaman.sync.read.SyncTarget;
 
 /// The build step of `asaman sync` and `asaman verify wheels`. It updates an outdated lock in
 /// memory, and then builds the missing wheels of a plan. The new wheels stay in the cache.
-public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose purpose) {
+public record BuildStep(WheelBuildService engine, BuildPlanner planner, BuildPurpose purpose) {
   public BuildResults run(BuildResults start) throws InterruptedException {
     try (Prefetch prefetch = new Prefetch(start.plan(), planner)) {
       purpose.beforeDownloads();

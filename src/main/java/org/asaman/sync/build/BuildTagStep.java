@@ -3,7 +3,7 @@ package org.asaman.sync.build;
 import java.util.List;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.sync.plan.PlannedWheel;
@@ -13,7 +13,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Adds the tag of `build-tag = "auto"` to the wheels that were built without it. The result has
 /// the same bytes as a new build with that setting.
-record BuildTagStep(CacheStore store) {
+record BuildTagStep(DiskCacheStore store) {
   /// Returns the plan with the tagged wheels, which are in the cache.
   SyncPlan run(SyncPlan plan) throws InterruptedException {
     CachingWheelCanonicalizer forms =

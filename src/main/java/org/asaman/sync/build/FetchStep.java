@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
@@ -30,7 +30,7 @@ import org.asaman.sync.read.WheelFile;
 /// have a hash that the verified file lists.
 public final class FetchStep {
   private final SyncPlan plan;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final ProgressListener listener;
   private final Lazy<PackageIndexClients> indexes;
   private final List<WheelhouseClient> wheelhouses;

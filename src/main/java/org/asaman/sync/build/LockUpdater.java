@@ -16,9 +16,9 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.LockUpdatePlan;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.plan.LockfileUpdatePlan;
 import org.asaman.engine.service.SingleTargetBuildPlan;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -35,7 +35,7 @@ import org.asaman.sync.read.WheelFile;
 
 /// Pins the build tools of new and changed packages, and builds their wheels in the same pass. The
 /// updated lock stays in memory.
-public record LockUpdater(BuildService engine, BuildPlanner planner) {
+public record LockUpdater(WheelBuildService engine, BuildPlanner planner) {
   /// Returns the plan with the updated lock, for `--dry-run`. It builds no wheel of the project.
   public SyncPlan preview(SyncPlan plan) throws InterruptedException {
     BuildResults results = run(BuildResults.start(plan), _ -> {}, false);
@@ -54,7 +54,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
     ProgressListener log = planner.listener();
     PythonFinder pythons = new PythonFinder(project.request(), planner);
     log.onEvent(new ProgressEvent.Stage("getting Python"));
-    List<LockUpdatePlan> plans =
+    List<LockfileUpdatePlan> plans =
         planner.planLock(
             pythons.buildRequest(project.targets().stream().map(SyncTarget::python).toList()),
             upgrade);
@@ -67,7 +67,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
 
     BuildResults results = before;
     List<BuildLock> locks = new ArrayList<>();
-    for (LockUpdatePlan plan : plans) {
+    for (LockfileUpdatePlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlockedPlan().python());
       log.onEvent(new ProgressEvent.Stage("building for Python " + python.target()));
       LockAndBuildResult result =
@@ -92,7 +92,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
   /// Decides what to lock and build for one Python. If a package already has a wheel that might be
   /// reused, it is locked but not built.
   private static SingleTargetBuildPlan target(
-      LockUpdatePlan lock, LockedInterpreter python, BuildResults results) {
+      LockfileUpdatePlan lock, LockedInterpreter python, BuildResults results) {
     SyncPlan plan = results.plan();
     Set<Path> outdated =
         plan.wheels().stream()

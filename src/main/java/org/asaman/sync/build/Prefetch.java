@@ -8,7 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
@@ -94,7 +94,7 @@ final class Prefetch implements AutoCloseable {
   private final class Downloads {
     private final SyncTarget target;
     private final List<PlannedWheel> wheels;
-    private final CacheStore store;
+    private final DiskCacheStore store;
     private final PackageIndexClients indexes;
     private final SourceFetcher sources;
     private final CondaToolchainProvider channel;

@@ -11,7 +11,7 @@ import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
@@ -94,7 +94,7 @@ final class PublishedWheelFinder {
     return widened(
         builtElsewhere && failed.platform() == LinuxTargetPlatform.BUILD_HOST
             ? new OnlyBinaryOptionValue(name, Optional.of(failed.python()))
-            : PlatformBuildStrategy.of(failed.platform()).onlyBinary(name));
+            : NativeOrCrossBuildStrategy.of(failed.platform()).onlyBinary(name));
   }
 
   /// Whether the package is known to have no published wheel for one of the locked Pythons.

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.SingleTargetBuildPlan;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -22,7 +22,7 @@ import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
 /// Checks that a wheel with the stable ABI loads in each Python that shares it.
-record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
+record SharedWheelCheck(WheelBuildService engine, BuildPlanner planner) {
   /// Returns a failure for each wheel that a Python cannot load.
   List<PackageBuildOutcome.Failed> run(BuildResults results) throws InterruptedException {
     SyncPlan plan = results.plan();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
@@ -19,7 +19,7 @@ import org.asaman.sync.write.WriteStep;
 /// new wheels.
 ///
 /// @param command the command line, for hints that add an option to it
-public record SyncBuilder(BuildService engine, SyncLog log, List<String> command) {
+public record SyncBuilder(WheelBuildService engine, SyncLog log, List<String> command) {
   /// Reads and plans the project again, after its settings have changed.
   public interface Replanner {
     SyncPlan plan(ProjectConfig settings) throws InterruptedException;

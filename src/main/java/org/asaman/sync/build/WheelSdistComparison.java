@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
@@ -28,7 +28,7 @@ import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
-record WheelSdistComparison(BuildService engine, ProgressListener log) {
+record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
   void run(SyncPlan plan) throws InterruptedException {
     Map<Path, SyncedWheels.Published> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.ParsedProjectFileCache;
@@ -36,7 +36,7 @@ final class FolderHashes implements HashSource {
   private final Map<String, String> variables;
   private final Supplier<PythonInterpreter> host;
   private final ProgressListener listener;
-  private final Lazy<WheelInventory> folder;
+  private final Lazy<AvailableWheelInventory> folder;
 
   /// Says which wheel belongs to which target. Empty unless asaman's lock has several.
   private final Optional<SyncPlan> plan;
@@ -71,7 +71,7 @@ final class FolderHashes implements HashSource {
     this.folder = new Lazy<>(() -> open(wheels, layout));
   }
 
-  private WheelInventory open(Path wheels, ProjectLayout layout) {
+  private AvailableWheelInventory open(Path wheels, ProjectLayout layout) {
     // A package may be built from source on one platform, and `only-binary` on another.
     Set<String> published =
         plan.map(SyncPlan::wheels).orElse(List.of()).stream()
@@ -79,7 +79,7 @@ final class FolderHashes implements HashSource {
             .flatMap(planned -> planned.published().stream())
             .map(DistributionFile::filename)
             .collect(Collectors.toSet());
-    return WheelInventory.scan(
+    return AvailableWheelInventory.scan(
         wheels,
         layout.input(),
         VerifiedNotes.noted(List.of(layout.verifiedFile()))
@@ -109,7 +109,7 @@ final class FolderHashes implements HashSource {
   }
 
   @Override
-  public WheelInventory wheels(MarkerEnvironment environment) {
+  public AvailableWheelInventory wheels(MarkerEnvironment environment) {
     return plan.isEmpty() || environment.target().isEmpty()
         ? folder.get()
         : folder

@@ -2,7 +2,7 @@ package org.asaman.sync.generate;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
@@ -21,7 +21,7 @@ sealed interface HashSource permits FolderHashes, SyncedHashes {
   /// The Pythons to select requirements for, unless `--python` names one.
   List<MarkerEnvironment> environments();
 
-  WheelInventory wheels(MarkerEnvironment environment);
+  AvailableWheelInventory wheels(MarkerEnvironment environment);
 
   /// The releases that an installer may find beside those of this selection.
   List<Release> releasesBeside(GroupAndExtraSelection selection);

@@ -3,7 +3,7 @@ package org.asaman.sync.generate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.sync.verified.VerifiedFileCheck;
@@ -24,7 +24,7 @@ record MarkerEnvironment(
   }
 
   /// Returns the wheels that a verified file lists for this Python, without reading any of them.
-  WheelInventory listedIn(VerifiedFileCheck file) {
+  AvailableWheelInventory listedIn(VerifiedFileCheck file) {
     return file.listedWheels(
         marker -> target.isEmpty() || marker.evaluate(markers.get(), Map.of()));
   }

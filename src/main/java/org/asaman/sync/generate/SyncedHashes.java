@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -49,7 +49,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
   }
 
   @Override
-  public WheelInventory wheels(MarkerEnvironment environment) {
+  public AvailableWheelInventory wheels(MarkerEnvironment environment) {
     if (!needsFiles) {
       return environment.listedIn(
           new VerifiedFileCheck(
@@ -95,7 +95,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
     Set<Hash> hashes =
         content.lines().stream()
             .flatMap(line -> line.wheels().stream())
-            .map(WheelInventory.CheckedWheel::hash)
+            .map(AvailableWheelInventory.CheckedWheel::hash)
             .collect(Collectors.toSet());
     List<Problem> problems = new ArrayList<>();
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.PackageIndexClient;
@@ -110,7 +110,7 @@ public record VerifiedFileWriter(
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
     UnixFileOwnership.requireTrusted(path, input);
-    Function<MarkerEnvironment, WheelInventory> folders =
+    Function<MarkerEnvironment, AvailableWheelInventory> folders =
         withoutWheels && source instanceof FolderHashes
             ? environment -> environment.listedIn(file)
             : source::wheels;
@@ -164,7 +164,7 @@ public record VerifiedFileWriter(
       HashSource source,
       List<Selected> targets,
       GroupAndExtraSelection selection,
-      Function<MarkerEnvironment, WheelInventory> folders) {
+      Function<MarkerEnvironment, AvailableWheelInventory> folders) {
     if (wheels.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
     }
@@ -177,7 +177,7 @@ public record VerifiedFileWriter(
     List<VerifiedFile> files = new ArrayList<>();
     for (Selected target : targets) {
       // The wheel of 2+cpu must not stand for the version 2 of another extra.
-      WheelInventory folder =
+      AvailableWheelInventory folder =
           folders
               .apply(target.environment())
               .without(release ->

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -47,7 +47,7 @@ public final class WheelProvenanceCheck {
     this.lock = new Lazy<>(() -> BuildLockFile.read(input.path()));
     this.installer =
         new Lazy<>(() ->
-            new InstallerConfigReader(
+            new PipAndUvSettingsReader(
                     input.path(), input.applicableLines(markers.get()), environment, markers.get())
                 .read(
                     UnixFileOwnership.readConfigBeside(input.path()),
@@ -60,8 +60,8 @@ public final class WheelProvenanceCheck {
   public void require(VerifiedFile file, Optional<Witnesses> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
-      for (WheelInventory.CheckedWheel wheel : line.wheels()) {
-        if (WheelInventory.hasRecord(wheel.file())
+      for (AvailableWheelInventory.CheckedWheel wheel : line.wheels()) {
+        if (AvailableWheelInventory.hasRecord(wheel.file())
             || (builders.isPresent() && !isOnlyBinary(line))) {
           checkWheel(wheel.file(), builders).ifPresent(problems::add);
         }

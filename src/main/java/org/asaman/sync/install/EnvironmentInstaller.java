@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.PackageIndexClients;
-import org.asaman.engine.plan.PackageSourceFilter;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -226,7 +226,7 @@ record EnvironmentInstaller(
         });
     UV_INDEX_VARIABLES.forEach(name ->
         locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
-    PackageSourceFilter folder = new PackageSourceFilter(request.output(), List.of());
+    OutputAsInputGuard folder = new OutputAsInputGuard(request.output(), List.of());
     return locations.stream().anyMatch(location -> folder.contains(location, request.root()));
   }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -50,7 +50,7 @@ public final class InstallStep {
   private final InstallTarget target;
   private final PythonInterpreter python;
   private final SyncLog log;
-  private final RequirementsForInterpreter input;
+  private final InterpreterFilteredRequirements input;
   private final List<WheelFile> planned;
   private final WheelsToInstall wanted;
   private final WheelHasher hasher;

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -39,7 +39,7 @@ public record InstallTarget(
 
   /// Finds the environment and the packages to install. Returns empty with `--no-install`.
   public static Optional<InstallTarget> of(
-      SyncPlan plan, BuildService engine, ProgressListener listener) {
+      SyncPlan plan, WheelBuildService engine, ProgressListener listener) {
     return plan.request()
         .install()
         .map(_ -> of(plan, engine.newPlanner(plan.project().files(), listener)));

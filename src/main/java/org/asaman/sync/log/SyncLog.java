@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.asaman.engine.build.output.LastRunCache;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.requirements.Release;
@@ -16,7 +16,7 @@ public final class SyncLog implements ProgressListener {
   private final ProgressListener console;
   private final Consumer<SyncChange> changes;
   private final boolean quiet;
-  private final ProgressListener withoutRepeats = BuildService.deduplicateMessages(this::show);
+  private final ProgressListener withoutRepeats = WheelBuildService.deduplicateMessages(this::show);
   private final Set<String> built = ConcurrentHashMap.newKeySet();
   private volatile ProgressListener observer = _ -> {};
   private volatile boolean worked;

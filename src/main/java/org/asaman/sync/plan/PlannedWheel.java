@@ -8,8 +8,8 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.PinnedWheelValidator;
@@ -145,7 +145,7 @@ public record PlannedWheel(
         .flatMap(entry -> lock.sourceBuildClosure(entry.release()).stream())
         .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
         .allMatch(entry ->
-            InstallerSettingsTamperCheck.findMismatch(
+            LockedSettingsTamperCheck.findMismatch(
                     lockFile(false),
                     entry,
                     target.input().installer().forPackage(entry.release().name()))

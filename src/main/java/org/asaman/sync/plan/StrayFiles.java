@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.PackageSourceFilter;
+import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
@@ -30,7 +30,7 @@ public final class StrayFiles {
   /// Lists the stray files, links and subfolders.
   ///
   /// @param wanted the names of the planned wheels
-  public static List<Path> in(PackageSourceFilter folder, Set<String> wanted) {
+  public static List<Path> in(OutputAsInputGuard folder, Set<String> wanted) {
     if (!Files.isDirectory(folder.outputFolder())) {
       return List.of();
     }
@@ -52,7 +52,7 @@ public final class StrayFiles {
 
   /// Whether the application's lock lists this file as a local path dependency. A copy of a
   /// published wheel does not count.
-  private static boolean isSource(Path file, PackageSourceFilter folder) {
+  private static boolean isSource(Path file, OutputAsInputGuard folder) {
     String name = String.valueOf(file.getFileName());
     return name.matches("[\\w.+!-]+")
         && folder

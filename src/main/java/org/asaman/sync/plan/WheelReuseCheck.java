@@ -12,7 +12,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -183,6 +183,6 @@ public final class WheelReuseCheck {
                 new WheelRepairSettings(repair.asked(), repair.strip()).equals(request.repair()))
             .orElse(record.wheel().pure() || settings.repair().isNone())
         && (!settings.buildsToolsFromSource()
-            || wheel.buildDepsMode(expected) == BuildDepsMode.SOURCE);
+            || wheel.buildDepsMode(expected) == BuildDepsInstallMode.SOURCE);
   }
 }

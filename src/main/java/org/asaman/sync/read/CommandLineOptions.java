@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ParsedProjectFileCache;
@@ -67,8 +67,8 @@ public record CommandLineOptions(
   }
 
   private SyncRequest resolveRequest() {
-    LockOptions stored = storedKind();
-    LockOptions kind =
+    BuildLockOptions stored = storedKind();
+    BuildLockOptions kind =
         planner.resolveLockOptions(request.with(stored, Set.of(), true).build(), request.upgrade());
     boolean named = !request.build().pythons().isEmpty();
     if (!kind.hermetic()) {
@@ -109,15 +109,15 @@ public record CommandLineOptions(
   }
 
   /// Returns the project's saved Python versions and platforms, or the defaults for a new project.
-  private LockOptions storedKind() {
-    LockOptions locked =
+  private BuildLockOptions storedKind() {
+    BuildLockOptions locked =
         planner
             .inputFiles()
             .lockOf(request.input())
             .header()
             .get()
             .options()
-            .orElse(LockOptions.newHermetic(List.of(), List.of()));
+            .orElse(BuildLockOptions.newHermetic(List.of(), List.of()));
     return switch (request.layout().source()) {
       case TABLE -> request.build().packages().syncSettings().orElseThrow().lockOptions();
       case DELETED_TABLE -> locked.withPythons(List.of());

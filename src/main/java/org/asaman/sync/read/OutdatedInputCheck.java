@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -143,7 +143,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
   /// Tells the user which groups and extras are not built. Throws if that would silently drop
   /// packages that an older asaman version had locked.
   private void checkSelection(SyncRequest request, SkippedDependencyReport omissions) {
-    PackageSelection recorded = project.recordedChoice();
+    DependencySelectionOptions recorded = project.recordedChoice();
     boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
     List<String> dropped =
         project.committedLock().stream()

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
@@ -49,7 +49,7 @@ public record ProjectLayout(
 
   /// Creates the layout from parsed settings, which need not be saved on disk.
   public static ProjectLayout of(Path input, ProjectConfig parsed) {
-    ProjectConfig root = LockOptions.withLockedPythonOrder(parsed, input);
+    ProjectConfig root = BuildLockOptions.withLockedPythonOrder(parsed, input);
     ChoiceSource source =
         root.findSyncConfig(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
@@ -151,17 +151,18 @@ public record ProjectLayout(
   }
 
   /// Returns the saved groups, extras and `only-binary` packages, ignoring the command line.
-  public PackageSelection storedChoice() {
+  public DependencySelectionOptions storedChoice() {
     return switch (source) {
-      case TABLE -> PackageSelection.of(rootSettings.findSyncConfig(input).orElseThrow(), settings);
-      case DELETED_TABLE -> PackageSelection.DEFAULT;
+      case TABLE ->
+          DependencySelectionOptions.of(rootSettings.findSyncConfig(input).orElseThrow(), settings);
+      case DELETED_TABLE -> DependencySelectionOptions.DEFAULT;
       case LOCK, NONE -> choiceInLock();
     };
   }
 
   /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
-  private PackageSelection choiceInLock() {
-    PackageSelection recorded = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
+  private DependencySelectionOptions choiceInLock() {
+    DependencySelectionOptions recorded = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
     ParsedProjectFileCache files = new ParsedProjectFileCache(Map.of(), recorded.selection());
     return recorded.isSynced()
         ? recorded

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ParsedProjectFileCache;
@@ -128,8 +128,8 @@ public final class ProjectReader {
             .withConfig(layout.settings())
             .withOutput(layout.output())
             .withEpoch(options.settings().epoch());
-    LockOptions kind = LockOptions.of(lock);
-    LockOptions stated = options.packages().syncSettings().orElseThrow().lockOptions();
+    BuildLockOptions kind = BuildLockOptions.of(lock);
+    BuildLockOptions stated = options.packages().syncSettings().orElseThrow().lockOptions();
     BuildRequest build = options.withRequirementsAndSettings(options.requirements(), settings);
     SyncRequest request =
         SyncRequest.of(layout, build, SyncRequest.Mode.DEFAULT)
@@ -156,8 +156,8 @@ public final class ProjectReader {
               BuildLockStalenessReport.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
     }
     Set<BuildLockStalenessReport.Difference> differences = new LinkedHashSet<>();
-    PackageSelection recorded = lock.header().get().selection();
-    PackageSelection chosen = request.build().packages();
+    DependencySelectionOptions recorded = lock.header().get().selection();
+    DependencySelectionOptions chosen = request.build().packages();
     // Compare the groups and extras only if the lock records them, which the oldest locks do not.
     if ((recorded.isSynced() || !recorded.options().isEmpty())
         && (!recorded.selection().equals(chosen.selection())

@@ -9,9 +9,9 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.PackageSourceFilter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -37,7 +37,7 @@ record RequirementSelector(
     for (LinuxTargetPlatform platform : request.kind().platforms()) {
       for (String version : request.kind().pythons()) {
         LockedInterpreter python = interpreter(request, version, platform);
-        RequirementsForInterpreter input = requirements(request, python);
+        InterpreterFilteredRequirements input = requirements(request, python);
         targets.add(
             new SyncTarget(
                 python,
@@ -108,10 +108,11 @@ record RequirementSelector(
         .findFirst();
   }
 
-  private RequirementsForInterpreter requirements(SyncRequest request, LockedInterpreter python) {
-    RequirementsForInterpreter input =
+  private InterpreterFilteredRequirements requirements(
+      SyncRequest request, LockedInterpreter python) {
+    InterpreterFilteredRequirements input =
         files.select(request.input(), request.build().noHash(), python.markers(host));
-    PackageSourceFilter folder = new PackageSourceFilter(request.output(), input.lines());
+    OutputAsInputGuard folder = new OutputAsInputGuard(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
       if (request.usesTable()
           && line.hashes().isEmpty()

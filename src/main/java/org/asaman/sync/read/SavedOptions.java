@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
@@ -32,7 +32,7 @@ public record SavedOptions(
       SyncRequest.Mode mode,
       Map<String, String> variables,
       Supplier<PythonInterpreter> host) {
-    PackageSelection choice = layout.storedChoice();
+    DependencySelectionOptions choice = layout.storedChoice();
     boolean noHash =
         !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();
     BuildRequest build =
@@ -50,12 +50,12 @@ public record SavedOptions(
   public BuildMatrix resolve() throws InterruptedException {
     MultiTargetBuildLock lock =
         files.lockOf(request.input()).content().get().orElseThrow(() -> unusableLock("is missing"));
-    PackageSelection choice = request.build().packages();
-    LockOptions kind =
+    DependencySelectionOptions choice = request.build().packages();
+    BuildLockOptions kind =
         choice
             .syncSettings()
-            .map(PackageSelection.SyncSettings::lockOptions)
-            .orElseGet(() -> LockOptions.of(lock));
+            .map(DependencySelectionOptions.SyncSettings::lockOptions)
+            .orElseGet(() -> BuildLockOptions.of(lock));
     ProjectLayout layout = request.layout();
     if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
         || kind.pythons().isEmpty()

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -98,16 +98,19 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   private void comparePackages(SyncRequest request, Optional<SyncCommandConfig> stored) {
     ProjectConfig settings = request.layout().settings();
-    LockOptions kind = request.kind();
-    Optional<LockOptions> stated = stored.map(entry -> LockOptions.of(entry, settings));
+    BuildLockOptions kind = request.kind();
+    Optional<BuildLockOptions> stated = stored.map(entry -> BuildLockOptions.of(entry, settings));
     GroupAndExtraSelection now = request.build().packages().selection();
     GroupAndExtraSelection before =
         stored.map(SyncCommandConfig::selection).orElse(GroupAndExtraSelection.BUILD_DEFAULTS);
     set(
         "python",
         kind.pythons(),
-        stated.map(LockOptions::pythons).orElse(LockOptions.configuredPython(settings)));
-    set("platform", names(kind.platforms()), names(stated.orElse(LockOptions.DEFAULT).platforms()));
+        stated.map(BuildLockOptions::pythons).orElse(BuildLockOptions.configuredPython(settings)));
+    set(
+        "platform",
+        names(kind.platforms()),
+        names(stated.orElse(BuildLockOptions.DEFAULT).platforms()));
     set("groups", sorted(now.groups()), sorted(before.groups()));
     set("all-groups", now.allGroups(), before.allGroups());
     set("extras", sorted(now.extras()), sorted(before.extras()));
@@ -116,7 +119,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
         "only-binary",
         sorted(request.build().packages().onlyBinary()),
         sorted(stored.map(SyncCommandConfig::onlyBinary).orElse(Set.of())));
-    set("hermetic", kind.hermetic(), stated.map(LockOptions::hermetic).orElse(true));
+    set("hermetic", kind.hermetic(), stated.map(BuildLockOptions::hermetic).orElse(true));
     if (kind.hermetic()) {
       set(
           "build-rules",

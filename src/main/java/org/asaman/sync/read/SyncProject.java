@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackageIndexClients;
@@ -44,7 +44,7 @@ public record SyncProject(
   }
 
   /// The groups, extras and `only-binary` packages that asaman's lock was made with.
-  public PackageSelection recordedChoice() {
+  public DependencySelectionOptions recordedChoice() {
     return files.lockOf(request.input()).header().get().selection();
   }
 

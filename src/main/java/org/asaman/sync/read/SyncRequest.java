@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.lock.file.BuildLockCreatedBy;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
+import org.asaman.engine.lock.file.LockfileCreatorCommand;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -31,7 +31,7 @@ public record SyncRequest(
     ProjectLayout layout,
     BuildRequest build,
     LockUpdateOptions upgrade,
-    LockOptions kind,
+    BuildLockOptions kind,
     Mode mode,
     Optional<PackageInstallFilter> install,
     WheelSources sources) {
@@ -55,7 +55,7 @@ public record SyncRequest(
         layout,
         build,
         LockUpdateOptions.DEFAULT,
-        LockOptions.DEFAULT,
+        BuildLockOptions.DEFAULT,
         mode,
         Optional.empty(),
         WheelSources.BUILD_ONLY);
@@ -64,17 +64,19 @@ public record SyncRequest(
   /// Returns a copy with these Pythons, platforms and `only-binary` packages.
   ///
   /// @param inSettings true to save them in the settings, and false to keep them in asaman's lock
-  SyncRequest with(LockOptions newKind, Set<OnlyBinaryOptionValue> onlyBinary, boolean inSettings) {
+  SyncRequest with(
+      BuildLockOptions newKind, Set<OnlyBinaryOptionValue> onlyBinary, boolean inSettings) {
     BuildSettings settings = build.settings();
-    PackageSelection packages =
-        new PackageSelection(
+    DependencySelectionOptions packages =
+        new DependencySelectionOptions(
             build.packages().selection(),
             onlyBinary,
-            inSettings ? BuildLockCreatedBy.SYNC : BuildLockCreatedBy.EARLIER_SYNC,
+            inSettings ? LockfileCreatorCommand.SYNC : LockfileCreatorCommand.EARLIER_SYNC,
             inSettings
-                ? Optional.of(new PackageSelection.SyncSettings(newKind, output()))
+                ? Optional.of(new DependencySelectionOptions.SyncSettings(newKind, output()))
                 : Optional.empty());
-    BuildDepsMode tools = newKind.fromSource() ? BuildDepsMode.SOURCE : BuildDepsMode.BINARY;
+    BuildDepsInstallMode tools =
+        newKind.fromSource() ? BuildDepsInstallMode.SOURCE : BuildDepsInstallMode.BINARY;
     return new SyncRequest(
         layout,
         build
@@ -89,14 +91,14 @@ public record SyncRequest(
         sources);
   }
 
-  SyncRequest with(LockOptions newKind) {
+  SyncRequest with(BuildLockOptions newKind) {
     return with(newKind, build.packages().onlyBinary(), usesTable());
   }
 
   /// Returns a copy that builds all groups and extras of the settings, if it names only some of
   /// them. It installs those.
   public SyncRequest withSelectionAsPart() {
-    PackageSelection packages = build.packages();
+    DependencySelectionOptions packages = build.packages();
     GroupAndExtraSelection stored = layout.storedChoice().selection();
     return stored.equals(packages.selection()) || !stored.includes(packages.selection())
         ? this

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param status whether asaman's lock is up to date for them; empty without a readable lock
 public record SyncTarget(
     LockedInterpreter python,
-    RequirementsForInterpreter input,
+    InterpreterFilteredRequirements input,
     Map<String, String> markers,
     Optional<BuildLockStalenessReport> status) {
   public PythonBuildTarget key() {

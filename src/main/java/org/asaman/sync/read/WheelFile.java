@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelInventory;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.build.output.AvailableWheelInventory;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -64,7 +64,7 @@ public record WheelFile(
 
   /// Refers to a downloaded wheel in the cache.
   public static WheelFile inCache(
-      CacheStore store, String fileName, Digest content, Origin origin) {
+      DiskCacheStore store, String fileName, Digest content, Origin origin) {
     return new WheelFile(
         store.materializeTempFile(content, fileName), content, Optional.empty(), origin);
   }
@@ -93,7 +93,7 @@ public record WheelFile(
         recorded.map(WheelWithBuildRecord::record),
         recorded.map(wheel -> wheel.record().inputs().lockedInputsDigest()),
         Origin.KEPT,
-        WheelInventory.hasRecord(file));
+        AvailableWheelInventory.hasRecord(file));
   }
 
   public WheelName name() {

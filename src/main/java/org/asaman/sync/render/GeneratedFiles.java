@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -69,10 +69,10 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
-    WheelInventory all = wheels(plan, "run asaman sync --upgrade");
+    AvailableWheelInventory all = wheels(plan, "run asaman sync --upgrade");
     List<VerifiedFile> parts = new ArrayList<>();
     for (SyncTarget target : targets) {
-      WheelInventory wheels =
+      AvailableWheelInventory wheels =
           all.filter((release, wheel) ->
               !withMarkers || isForTarget(plan, target.key(), release, wheel.hash()));
       parts.add(
@@ -100,9 +100,9 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   /// Returns the planned wheels, with their paths in the output folder.
   ///
   /// @param hint what to do about a wheel that the plan lacks
-  public static WheelInventory wheels(SyncPlan plan, String hint) {
+  public static AvailableWheelInventory wheels(SyncPlan plan, String hint) {
     Path output = plan.request().output();
-    WheelInventory folder = new WheelInventory(output, hint);
+    AvailableWheelInventory folder = new AvailableWheelInventory(output, hint);
     Set<Path> published =
         plan.wheels().stream()
             .filter(planned -> planned.published().isPresent())
@@ -113,7 +113,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
       folder.add(
           wheel.release(),
           () ->
-              WheelInventory.CheckedWheel.withoutContent(
+              AvailableWheelInventory.CheckedWheel.withoutContent(
                   output.resolve(wheel.fileName()),
                   wheel.digest().size(),
                   wheel.hash(),

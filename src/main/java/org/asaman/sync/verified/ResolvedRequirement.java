@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -29,7 +29,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   ///
   /// @throws IllegalArgumentException if the package or its version cannot be determined
   static ResolvedRequirement of(
-      RequirementLine line, WheelInventory wheels, PrereleaseMode prereleases) {
+      RequirementLine line, AvailableWheelInventory wheels, PrereleaseMode prereleases) {
     if (line.target() instanceof RequirementTarget.Git git) {
       return ofCommit(git, wheels);
     }
@@ -58,7 +58,8 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   }
 
   /// Picks the wheel of a git requirement by its commit, as several commits can share a version.
-  private static ResolvedRequirement ofCommit(RequirementTarget.Git git, WheelInventory wheels) {
+  private static ResolvedRequirement ofCommit(
+      RequirementTarget.Git git, AvailableWheelInventory wheels) {
     Optional<Version> built =
         wheels.versions(git.project()).stream()
             .filter(git::allows)
@@ -73,7 +74,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   }
 
   private static ResolvedRequirement ofArchive(
-      Optional<ProjectName> declaredName, String fileName, WheelInventory wheels) {
+      Optional<ProjectName> declaredName, String fileName, AvailableWheelInventory wheels) {
     Optional<Release> sdist =
         declaredName
             .map(Stream::of)

@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Hash;
@@ -48,12 +48,12 @@ public record VerifiedFile(
       Release release,
       SortedSet<String> extras,
       Optional<Marker> marker,
-      List<WheelInventory.CheckedWheel> wheels,
+      List<AvailableWheelInventory.CheckedWheel> wheels,
       boolean published,
       boolean exact) {
     SortedSet<Hash> hashes() {
       return wheels.stream()
-          .map(WheelInventory.CheckedWheel::hash)
+          .map(AvailableWheelInventory.CheckedWheel::hash)
           .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -207,7 +207,7 @@ public record VerifiedFile(
     return text.toString();
   }
 
-  private static String toTomlTable(WheelInventory.CheckedWheel wheel, Path folder) {
+  private static String toTomlTable(AvailableWheelInventory.CheckedWheel wheel, Path folder) {
     Path path = wheel.file().toAbsolutePath().normalize();
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("name", TomlValueFormatter.string(String.valueOf(path.getFileName())));

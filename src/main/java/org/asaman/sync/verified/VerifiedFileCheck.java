@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
@@ -45,9 +45,10 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   /// Returns the wheels that the file lists, for a check that runs without the wheel files.
   ///
   /// @param applies evaluates markers, to choose among several lines for one package
-  public WheelInventory listedWheels(Predicate<Marker> applies) {
+  public AvailableWheelInventory listedWheels(Predicate<Marker> applies) {
     try {
-      WheelInventory wheels = new WheelInventory(file, "build it with asaman, then run " + command);
+      AvailableWheelInventory wheels =
+          new AvailableWheelInventory(file, "build it with asaman, then run " + command);
       String text = text();
       Set<String> lines = text.lines().collect(Collectors.toSet());
       List<PackageEntry> entries = format.listed(file, text);
@@ -66,7 +67,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
           wheels.add(
               entry.release(),
               () ->
-                  WheelInventory.CheckedWheel.withoutContent(
+                  AvailableWheelInventory.CheckedWheel.withoutContent(
                       file, /* size= */ 0, hash, published, Optional.empty()));
         }
       }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -40,7 +40,7 @@ import org.asaman.formats.requirements.RequirementsFile;
 /// @param skipped the packages to omit
 /// @param markers supplies the interpreter's marker variables, only if a marker must be evaluated
 public record VerifiedFileGenerator(
-    WheelInventory wheels,
+    AvailableWheelInventory wheels,
     Set<ProjectName> skipped,
     Supplier<Map<String, String>> markers,
     ProgressListener listener) {
@@ -129,7 +129,7 @@ public record VerifiedFileGenerator(
       return handleMissing(line, resolved);
     }
     Release release = new Release(name, resolved.version().get());
-    List<WheelInventory.CheckedWheel> found = wheels.wheelsOf(release);
+    List<AvailableWheelInventory.CheckedWheel> found = wheels.wheelsOf(release);
     boolean published =
         found.stream().map(wheel -> isPublished(wheel, line)).reduce(false, Boolean::logicalOr);
     return Optional.of(
@@ -138,7 +138,8 @@ public record VerifiedFileGenerator(
   }
 
   /// Whether a wheel was downloaded from an index, as opposed to built by asaman.
-  private static boolean isPublished(WheelInventory.CheckedWheel wheel, RequirementLine line) {
+  private static boolean isPublished(
+      AvailableWheelInventory.CheckedWheel wheel, RequirementLine line) {
     if (!wheel.readable() || wheel.buildRecord().isPresent()) {
       return wheel.foreign();
     }

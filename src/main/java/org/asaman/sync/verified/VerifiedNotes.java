@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
@@ -62,7 +62,7 @@ public final class VerifiedNotes {
   ///
   /// @param known the data for the `# wheel:` lines, by file name
   static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
-    Function<WheelInventory.CheckedWheel, Optional<WheelNote>> lookup =
+    Function<AvailableWheelInventory.CheckedWheel, Optional<WheelNote>> lookup =
         wheel ->
             Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
                 .filter(note -> note.size() == wheel.size());

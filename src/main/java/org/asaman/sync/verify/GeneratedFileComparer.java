@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.plan.PackageSourceFilter;
+import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -83,7 +83,7 @@ record GeneratedFileComparer(
       checkUnplanned(file, wheelNames, targets);
     }
     if (folder.isSynced() && inputs.size() == folder.projects().size()) {
-      checkStrays(StrayFiles.in(new PackageSourceFilter(folder.folder(), lines), wheelNames));
+      checkStrays(StrayFiles.in(new OutputAsInputGuard(folder.folder(), lines), wheelNames));
     }
   }
 

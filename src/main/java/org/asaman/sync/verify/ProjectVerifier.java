@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -43,7 +43,7 @@ import org.asaman.sync.verify.GeneratedFileComparer.RebuildResult;
 /// sync generates.
 public final class ProjectVerifier {
 
-  private final BuildService engine;
+  private final WheelBuildService engine;
   private final VerifyOptions options;
   private final Optional<Baseline> since;
   private final ProgressListener listener;
@@ -53,14 +53,14 @@ public final class ProjectVerifier {
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
-      BuildService engine,
+      WheelBuildService engine,
       VerifyOptions options,
       Optional<Baseline> since,
       ProgressListener listener) {
     this.engine = engine;
     this.options = options;
     this.since = since;
-    this.listener = BuildService.deduplicateMessages(listener);
+    this.listener = WheelBuildService.deduplicateMessages(listener);
   }
 
   /// Rebuilds the wheels of one lock or requirements file, and renders its generated files.
@@ -136,7 +136,7 @@ public final class ProjectVerifier {
   }
 
   private Coverage coverage() {
-    List<LockOptions> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
+    List<BuildLockOptions> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
     if (kinds.isEmpty()) {
       return Coverage.NONE;
     }

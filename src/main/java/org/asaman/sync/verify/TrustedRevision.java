@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.BuildLockReader;
-import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
@@ -48,7 +48,10 @@ record TrustedRevision(
     List<RequirementLine> lines) {
 
   static TrustedRevision read(
-      Optional<Baseline> since, SyncProject project, CacheStore store, ProgressListener listener) {
+      Optional<Baseline> since,
+      SyncProject project,
+      DiskCacheStore store,
+      ProgressListener listener) {
     TrustedRevision nothing =
         new TrustedRevision(project, Optional.empty(), VerifiedFileIndex.NONE, List.of());
     if (since.isEmpty()) {
@@ -103,7 +106,7 @@ record TrustedRevision(
               TomlTableReader.readText(
                   BuildLockFile.pathFor(input), TomlTableReader.MAX_LOCK_BYTES, ""),
               request.lockFile().toAbsolutePath().resolveSibling(""));
-      return LockOptions.of(lock).targets().equals(request.kind().targets())
+      return BuildLockOptions.of(lock).targets().equals(request.kind().targets())
           ? Optional.of(
               new TrustedRevision(
                   project,

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.build.rebuild.ReproducibilityTestRebuilder;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
 import org.asaman.engine.build.scheduler.BuildCompletionCallback;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -135,8 +135,9 @@ final class WheelRebuilds implements BuildPurpose {
   /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
   /// verified file.
   private PackageBuildOutcome compare(
-      Key key, BuiltWheel built, ReproducibilityTestRebuilder engine) throws InterruptedException {
-    CacheStore store = engine.store();
+      Key key, BuiltWheel built, VariedConditionsWheelRebuilder engine)
+      throws InterruptedException {
+    DiskCacheStore store = engine.store();
     WheelWithBuildRecord rebuilt =
         new WheelWithBuildRecord(
             store.materializeTempFile(built.digest(), built.fileName()),

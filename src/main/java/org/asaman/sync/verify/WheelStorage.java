@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.sync.read.ProjectGit;
 import org.asaman.sync.read.SyncProject;
@@ -22,7 +22,8 @@ import org.asaman.sync.write.WheelOwnership;
 /// @param outdated the git-ignored wheels of another commit, as `git pull` leaves them behind
 record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
   /// @param neighbours all projects that share the output folder, including this one
-  static WheelStorage of(SyncProject project, List<SyncProject> neighbours, BuildService engine) {
+  static WheelStorage of(
+      SyncProject project, List<SyncProject> neighbours, WheelBuildService engine) {
     SyncRequest request = project.request();
     ProjectGit git = new ProjectGit(request.root(), engine.environment());
     Set<Path> ignored =

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.WheelInventory;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.plan.PackageSourceFilter;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.plan.OutputAsInputGuard;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
@@ -31,7 +31,7 @@ import org.asaman.sync.read.WheelFile;
 /// Copies new wheels into the output folder, and removes the outdated ones. Before it deletes or
 /// replaces a wheel, it saves a copy in the cache.
 record WheelFolderUpdate(
-    CacheStore store,
+    DiskCacheStore store,
     TrackedFiles tracked,
     SyncProject project,
     WheelOwnership ownership,
@@ -57,8 +57,8 @@ record WheelFolderUpdate(
               warnOfReplacing(old, wheel);
             }
           });
-      if (WheelInventory.hasRecord(destination(wheel)) && !hasEqualRecord(wheel)) {
-        changed.add(WheelInventory.recordPath(destination(wheel)));
+      if (AvailableWheelInventory.hasRecord(destination(wheel)) && !hasEqualRecord(wheel)) {
+        changed.add(AvailableWheelInventory.recordPath(destination(wheel)));
       }
     }
     List<Path> committed = project.request().locked() ? tracked.among(changed) : List.of();
@@ -95,7 +95,7 @@ record WheelFolderUpdate(
     for (WheelFile wheel : outdated) {
       saveCopy(wheel.file());
       try {
-        Files.deleteIfExists(WheelInventory.recordPath(wheel.file()));
+        Files.deleteIfExists(AvailableWheelInventory.recordPath(wheel.file()));
         Files.deleteIfExists(wheel.file());
       } catch (IOException e) {
         throw AsamanException.badFile(wheel.file(), "cannot be removed", e, "delete it");
@@ -124,7 +124,7 @@ record WheelFolderUpdate(
       }
     }
     List<Path> strays =
-        StrayFiles.in(new PackageSourceFilter(output(), project.buildableLines()), names);
+        StrayFiles.in(new OutputAsInputGuard(output(), project.buildableLines()), names);
     if (!strays.isEmpty()) {
       log.onEvent(StrayFiles.warning(strays));
     }
@@ -203,7 +203,7 @@ record WheelFolderUpdate(
 
   private Optional<BuildRecord> existingRecord(WheelFile wheel) {
     return ExceptionTranslator.tryGet(
-        () -> BuildRecord.read(WheelInventory.recordPath(destination(wheel))));
+        () -> BuildRecord.read(AvailableWheelInventory.recordPath(destination(wheel))));
   }
 
   /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.BuildLockStalenessReport;
-import org.asaman.engine.plan.PackageSourceFilter;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.plan.OutputAsInputGuard;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -38,8 +38,8 @@ public final class WheelOwnership {
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
   private final List<BuildLock> locks;
-  private final PackageSourceFilter folder;
-  private final CacheStore store;
+  private final OutputAsInputGuard folder;
+  private final DiskCacheStore store;
   private final ProjectGit git;
   private final Map<String, Boolean> inHistory = new HashMap<>();
   private final Digest key;
@@ -47,7 +47,7 @@ public final class WheelOwnership {
   /// The wheels that earlier syncs wrote, as a `git pull` can drop them from the verified file.
   private final Set<String> remembered;
 
-  public WheelOwnership(SyncProject project, BuildService engine) {
+  public WheelOwnership(SyncProject project, WheelBuildService engine) {
     this.project = project;
     this.request = project.request();
     this.listed = project.listed();
@@ -58,7 +58,7 @@ public final class WheelOwnership {
                     .flatMap(target -> target.status().stream())
                     .map(BuildLockStalenessReport::lock))
             .toList();
-    this.folder = new PackageSourceFilter(request.output(), project.buildableLines());
+    this.folder = new OutputAsInputGuard(request.output(), project.buildableLines());
     this.store = engine.store();
     this.git = new ProjectGit(request.root(), engine.environment());
     this.key =

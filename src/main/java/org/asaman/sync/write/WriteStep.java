@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.build.output.MissingDependencyCheck;
+import org.asaman.engine.build.output.MissingRuntimeDependencyCheck;
 import org.asaman.engine.host.files.StaleTempFileCleaner;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -31,7 +31,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 import org.asaman.sync.verified.WheelNote;
 
 /// Writes the generated files of a sync: asaman's lock, the wheels and the verified file.
-public record WriteStep(BuildService engine, SyncLog log) {
+public record WriteStep(WheelBuildService engine, SyncLog log) {
   private static final long LARGEST_IN_GIT = 50L << 20;
 
   /// Writes asaman's lock if every package is pinned, and the file on disk is out of date.
@@ -168,7 +168,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     List<String> names =
         plan.project().targets().stream()
             .flatMap(target ->
-                MissingDependencyCheck.findMissing(
+                MissingRuntimeDependencyCheck.findMissing(
                     plan.wheels(target).stream()
                         .map(planned -> planned.chosenWheel().file())
                         .toList(),

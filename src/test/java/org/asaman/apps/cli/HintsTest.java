@@ -46,14 +46,14 @@ class HintsTest {
           entry("LockUpdateOptions|UpgradeOption", "sync lock"),
           entry("SdistFinder", "sync build stress lock bundle"),
           entry("CanonicaliseCommand", "canonicalize"),
-          entry("ReleaseText|RepairOptions|WheelWithBuildRecord|BuildService", "build"),
+          entry("ReleaseText|RepairOptions|WheelWithBuildRecord|WheelBuildService", "build"),
           entry(
-              "SourceOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageLookup|RequirementsBuildPlanner|LocalProjectBuildPlanner",
+              "SourceOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner",
               "build stress"),
           entry("ToolchainPlanner|TargetSystemFactory|ToolchainOption", "build stress lock"),
-          entry("RequirementsLocker|LockUpdatePlan|ProblemFormatter", "lock"),
+          entry("RequirementsLockfileGenerator|LockfileUpdatePlan|ProblemFormatter", "lock"),
           entry(
-              "RequirementsForInterpreter|RequirementLine|ParsedProjectFileCache|BuildPlanner|plan/packagemanager/\\w+",
+              "InterpreterFilteredRequirements|RequirementLine|ParsedProjectFileCache|BuildPlanner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
           entry(
               "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner",

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +47,7 @@ final class SavedWheelTest {
     Path wheel = Files.writeString(folder.resolve("demo.whl"), "edited");
     Path copy;
     Path blob;
-    try (CacheStore store = CacheStore.open(folder.resolve("cache"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("cache"))) {
       blob = store.verifiedPath(store.putFile(wheel));
       Files.delete(blob);
       Files.createLink(blob, wheel);

@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
@@ -136,7 +136,7 @@ final class IndexServerTest {
                 wheels,
                 new Stated(index),
                 index,
-                CacheStore.open(folder.resolve("store")),
+                DiskCacheStore.open(folder.resolve("store")),
                 folder.resolve("evidence"),
                 "asaman 1",
                 2,

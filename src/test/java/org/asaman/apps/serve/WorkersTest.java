@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Dependency;
@@ -42,7 +42,7 @@ final class WorkersTest {
   @Test
   void aFileWhoseNameIsNoWheelsIsUnknownInTheEnd(@TempDir Path folder) throws Exception {
     String sha256 = "%064x".formatted(1);
-    try (CacheStore store = CacheStore.open(folder.resolve("store"));
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
         Wheels wheels = Wheels.open(folder.resolve("asaman.db").toString())) {
       wheels.ask(sha256, "tool", "1.0", "tool-1.0-none.whl", 0);
       for (int i = 0; i < 5; i++) {

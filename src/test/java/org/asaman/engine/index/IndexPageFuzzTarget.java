@@ -14,7 +14,7 @@ public final class IndexPageFuzzTarget {
   public static void parse(String contentType, byte[] data) throws IOException {
     Map<String, String> headers = Map.of("Content-Type", contentType);
     var _ =
-        new IndexPageReader(FilenameVersionFilter.ALL, Map.of())
+        new IndexPageReader(IndexPageVersionFilter.ALL, Map.of())
             .read(
                 new HttpResponse(
                     URI.create("https://index.example/simple/tool/"),

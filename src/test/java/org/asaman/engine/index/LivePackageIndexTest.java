@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -41,7 +41,7 @@ class LivePackageIndexTest {
   }
 
   private SdistFinder.FetchedSdist fetchOrSkip(SdistFinder finder) {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       List<SdistCandidate> sdists =
           finder.findPinned(
               ProjectName.of("six"), Version.parse("1.16.0"), List.of(SIX_SDIST_HASH));

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.AsamanException;
@@ -38,11 +38,11 @@ class SdistFinderTest {
   @TempDir Path folder;
   private final FakeIndex server = new FakeIndex();
 
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void openCache(@TempDir Path cacheFolder) {
-    store = CacheStore.open(cacheFolder);
+    store = DiskCacheStore.open(cacheFolder);
   }
 
   @AfterEach

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -53,7 +53,10 @@ final class BuildPlannerTest {
     planner =
         new BuildPlanner(
             new SharedBuildResources(
-                "asaman", Needed.uv(), CacheStore.open(folder.resolve("store")), System.getenv()),
+                "asaman",
+                Needed.uv(),
+                DiskCacheStore.open(folder.resolve("store")),
+                System.getenv()),
             GroupAndExtraSelection.BUILD_DEFAULTS,
             _ -> {});
   }
@@ -97,7 +100,7 @@ final class BuildPlannerTest {
                 BuildTimeouts.of(Duration.ofMinutes(1)),
                 /* raw= */ false,
                 /* isolation= */ true,
-                BuildDepsMode.BINARY,
+                BuildDepsInstallMode.BINARY,
                 OutputFolderLayout.WHEELS,
                 WheelRepairSettings.NONE,
                 options));
@@ -181,7 +184,7 @@ final class BuildPlannerTest {
             writeLockedRequirements(
                 "host", TINY_REQUIREMENT + "more==1 --hash=sha256:" + "0".repeat(64)));
     assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("more");
-    LockUpdatePlan plan = planner.planLock(request, LockUpdateOptions.DEFAULT).getFirst();
+    LockfileUpdatePlan plan = planner.planLock(request, LockUpdateOptions.DEFAULT).getFirst();
     assertThat(plan.lockedPackages())
         .extracting(packagePlan -> packagePlan.sdistRequest().project().orElseThrow().value())
         .containsExactly("tiny");

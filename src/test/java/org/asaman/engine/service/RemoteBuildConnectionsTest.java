@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.SharedBuildResources;
@@ -24,7 +24,7 @@ class RemoteBuildConnectionsTest {
   private final List<ProgressEvent> events = new ArrayList<>();
 
   private static SharedBuildResources createResources(
-      CacheStore store, Map<String, String> environment) {
+      DiskCacheStore store, Map<String, String> environment) {
     return new SharedBuildResources("asaman", Path.of("uv"), store, environment);
   }
 
@@ -33,7 +33,7 @@ class RemoteBuildConnectionsTest {
     RemoteServerOptions.Server cacheServer =
         new RemoteServerOptions.Server(
             options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
-    try (CacheStore store = CacheStore.open(folder.resolve("store"));
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
         RemoteBuildConnections connections =
             RemoteBuildConnections.open(
                 List.of(cacheServer),

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Chain;
@@ -67,7 +67,7 @@ class BackendPropertyTest {
         "" + CASES,
         folder.toString());
     SoftAssertions softly = new SoftAssertions();
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       for (int i = 0; i < CASES; i++) {
         check(
             softly,
@@ -83,7 +83,7 @@ class BackendPropertyTest {
   }
 
   private void check(
-      SoftAssertions softly, CacheStore store, Path project, Random random, String label)
+      SoftAssertions softly, DiskCacheStore store, Path project, Random random, String label)
       throws Exception {
     Path repository = project.resolve("repository");
     run("git", "init", "-q", repository.toString());

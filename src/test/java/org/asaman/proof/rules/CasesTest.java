@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Chain;
@@ -58,7 +58,7 @@ class CasesTest {
     Path sdist = Chain.zip(folder, "demo-1.0/", files(name, "commit", "sdist"));
     Path wheel = Chain.zip(folder, "", published);
     Path built = Chain.zip(folder, "", files(name, "built"));
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       String report =
           report("repository", Chain.repository(store, repository, sdist, wheel))
               + report("quick", Chain.quick(store, sdist, wheelName, wheel))

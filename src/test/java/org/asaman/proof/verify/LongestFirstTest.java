@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ final class LongestFirstTest {
   @Test
   void startsNativeThenLargeReleasesAndKeepsTheOrderOfResults(@TempDir Path folder)
       throws InterruptedException {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       List<ReleasePlan> plans =
           List.of(
               plan("small-1-py3-none-any.whl", 10, store),
@@ -37,7 +37,7 @@ final class LongestFirstTest {
     }
   }
 
-  private static ReleasePlan plan(String wheel, int bytes, CacheStore store) {
+  private static ReleasePlan plan(String wheel, int bytes, DiskCacheStore store) {
     Digest sdist = store.put(new byte[bytes]);
     store.indexBySha256(sdist);
     return ReleasePlan.of(new Original.Published(wheel, "0".repeat(64), Optional.of(sdist.hash())));

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -167,11 +167,12 @@ class VerifiedFileCheckTest {
     OutputFormat.write(target(), format.text(generated(folderOfWheels()), target()));
   }
 
-  private WheelInventory folderOfWheels() {
-    return WheelInventory.scan(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false);
+  private AvailableWheelInventory folderOfWheels() {
+    return AvailableWheelInventory.scan(
+        folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false);
   }
 
-  private VerifiedFile generated(WheelInventory known) {
+  private VerifiedFile generated(AvailableWheelInventory known) {
     RequirementsFile file = Requirements.read(folder.resolve("r.txt"), Map.of(), folder);
     return new VerifiedFileGenerator(known, Set.of(), () -> Map.of("os_name", "posix"), _ -> {})
         .generate(file, target());
@@ -203,7 +204,7 @@ class VerifiedFileCheckTest {
         .toList();
   }
 
-  private void check(WheelInventory wheels) {
+  private void check(AvailableWheelInventory wheels) {
     VerifiedFileCheck check = there();
     String text = format.text(generated(wheels), target());
     String _ = check.check(text, () -> text);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -281,7 +281,7 @@ class VerifiedFileGeneratorTest {
     Files.writeString(verified, "what was there");
     VerifiedFile file =
         new VerifiedFileGenerator(
-                WheelInventory.scan(other.resolve("wheels"), input, _ -> false),
+                AvailableWheelInventory.scan(other.resolve("wheels"), input, _ -> false),
                 Set.of(),
                 Map::of,
                 events::add)
@@ -313,7 +313,8 @@ class VerifiedFileGeneratorTest {
   private VerifiedFile generate(String... skipped) {
     Set<ProjectName> names = Set.copyOf(List.of(skipped).stream().map(ProjectName::of).toList());
     return new VerifiedFileGenerator(
-            WheelInventory.scan(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false),
+            AvailableWheelInventory.scan(
+                folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false),
             names,
             () -> Map.of("os_name", "posix"),
             events::add)

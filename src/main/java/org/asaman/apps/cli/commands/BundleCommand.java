@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -40,7 +40,7 @@ public final class BundleCommand extends ProgramCommand {
       description =
           "binary (the default): pack the wheels of all build tools. source: pack their sources, and"
               + " wheels only of those that are not built.")
-  BuildDepsMode buildDeps = BuildDepsMode.BINARY;
+  BuildDepsInstallMode buildDeps = BuildDepsInstallMode.BINARY;
 
   @Mixin PackageOptions packages = new PackageOptions();
 

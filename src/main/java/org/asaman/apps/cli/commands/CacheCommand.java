@@ -15,7 +15,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.engine.host.cache.CacheCleaner;
 import org.asaman.engine.host.cache.CacheCleaner.RepairResult;
 import org.asaman.engine.host.cache.CacheCleaner.Size;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import picocli.CommandLine.Command;
@@ -96,7 +96,7 @@ public final class CacheCommand extends ProgramCommand {
       console.line(root + " is not there yet");
       return ExitCode.OK;
     }
-    try (CacheStore store = CacheStore.open(root)) {
+    try (DiskCacheStore store = DiskCacheStore.open(root)) {
       run(store.root(), store.cleaner());
       return ExitCode.OK;
     } catch (IOException e) {

@@ -11,11 +11,11 @@ import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.source.crates.RegistryCrate;
@@ -77,7 +77,7 @@ public final class EvidenceCommand extends VerifyCommand {
 
   @Override
   void finish(
-      BuildService service,
+      WheelBuildService service,
       Progress progress,
       Verification verification,
       SignedResults results,
@@ -118,7 +118,7 @@ public final class EvidenceCommand extends VerifyCommand {
   }
 
   /// Gets files by their hashes, from wherever the index lists them now.
-  private record Download(PackageIndexClient index, CacheStore store, SortedSet<String> missing)
+  private record Download(PackageIndexClient index, DiskCacheStore store, SortedSet<String> missing)
       implements EvidenceArchive.Source {
     Part tool(String name, String version, String fileName, String sha256) {
       return new Part(

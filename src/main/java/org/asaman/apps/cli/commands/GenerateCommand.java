@@ -13,7 +13,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.plan.ParsedProjectFileCache;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
@@ -51,7 +51,7 @@ public final class GenerateCommand extends ProgramCommand {
   private static final String CHECK = "--check";
 
   private final ProgressListener listener =
-      BuildService.deduplicateMessages(event -> console.note(Progress.line(event, false)));
+      WheelBuildService.deduplicateMessages(event -> console.note(Progress.line(event, false)));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 

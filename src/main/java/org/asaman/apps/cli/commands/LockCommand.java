@@ -12,8 +12,8 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.DependencyGraphFormat;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -50,7 +50,7 @@ public final class LockCommand extends ProgramCommand {
       description =
           "binary: pin the wheels of build tools. source: pin how to build them, too. Default: as in"
               + " the lock file, else binary.")
-  Optional<BuildDepsMode> buildDeps = Optional.empty();
+  Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
   @Option(
       names = "--seed",
@@ -133,11 +133,11 @@ public final class LockCommand extends ProgramCommand {
             .filter(option -> !request.packages().options().contains(option))
             .toList();
     List<SyncChange> changes = new ArrayList<>();
-    BuildService.LockResult locked =
+    WheelBuildService.LockResult locked =
         engine(
             common,
             (service, progress) -> {
-              BuildService.LockResult made =
+              WheelBuildService.LockResult made =
                   service.lock(withStatedPython(request), choice, progress);
               if (request.packages().syncSettings().isPresent()) {
                 SettingsUpdate update =

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -26,15 +26,15 @@ final class PackageOptions {
   List<String> onlyBinary = List.of();
 
   /// Set by `asaman sync`, which also takes over the choice of `asaman lock`.
-  Optional<PackageSelection> stored = Optional.empty();
+  Optional<DependencySelectionOptions> stored = Optional.empty();
 
   /// The options, over the choice of a synced project.
-  PackageSelection of(List<Path> files) {
-    PackageSelection before =
+  DependencySelectionOptions of(List<Path> files) {
+    DependencySelectionOptions before =
         stored.orElseGet(() ->
             files.size() == 1
-                ? PackageSelection.readFor(files.getFirst())
-                : PackageSelection.DEFAULT);
+                ? DependencySelectionOptions.readFor(files.getFirst())
+                : DependencySelectionOptions.DEFAULT);
     Set<OnlyBinaryOptionValue> published = new TreeSet<>();
     for (String text : SelectionOptions.names(onlyBinary)) {
       published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: ", ""));

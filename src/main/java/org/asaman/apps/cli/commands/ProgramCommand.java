@@ -10,7 +10,7 @@ import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -47,7 +47,7 @@ public abstract class ProgramCommand implements Callable<Integer> {
 
   /// What a command has the engine do.
   public interface Work<T> {
-    T with(BuildService service, Progress progress) throws InterruptedException;
+    T with(WheelBuildService service, Progress progress) throws InterruptedException;
   }
 
   /// Has the engine do something: progress is shown, and Ctrl-C ends it tidily.
@@ -56,7 +56,8 @@ public abstract class ProgramCommand implements Callable<Integer> {
     Map<String, String> environment = console.environment();
     Path store = common.store(environment);
     Path uv = Path.of(System.getProperty("asaman.uv", "uv"));
-    try (BuildService service = new BuildService(store, ProgramVersion.text(), uv, environment);
+    try (WheelBuildService service =
+            new WheelBuildService(store, ProgramVersion.text(), uv, environment);
         Interruption _ = new Interruption(console);
         Progress progress = Progress.of(console, common.quiet, common.verbose)) {
       return work.with(service, progress);

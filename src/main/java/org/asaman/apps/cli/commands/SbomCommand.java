@@ -8,8 +8,8 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.lock.file.BuildLockOptions;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputFolderLayout;
@@ -102,7 +102,7 @@ public final class SbomCommand extends ProgramCommand {
             (service, progress) ->
                 new ProjectSbom(
                         service,
-                        BuildService.deduplicateMessages(progress),
+                        WheelBuildService.deduplicateMessages(progress),
                         noDev ? PackageInstallFilter.WITHOUT_DEV : PackageInstallFilter.ALL,
                         pythons,
                         platforms)
@@ -144,7 +144,7 @@ public final class SbomCommand extends ProgramCommand {
         build.withRequirementsAndSettings(
             build.requirements(), build.settings().withConfig(layout.settings())),
         LockUpdateOptions.DEFAULT,
-        LockOptions.DEFAULT,
+        BuildLockOptions.DEFAULT,
         SyncRequest.Mode.DESCRIBE,
         Optional.empty(),
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), false));

@@ -22,11 +22,11 @@ import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
@@ -70,7 +70,7 @@ final class ServeRun implements Jobs {
   private final Wheels wheels;
   private final Path evidence;
   private final SigningKey key;
-  private final BuildService service;
+  private final WheelBuildService service;
   private final Progress progress;
   private volatile ProgressListener shown;
   private final RemoteServerOptions servers;
@@ -78,7 +78,7 @@ final class ServeRun implements Jobs {
   private final Set<ProgressEvent> notes = ConcurrentHashMap.newKeySet();
 
   /// What installers take; nothing is built with it.
-  private final BuildService.RebuildSession listed;
+  private final WheelBuildService.RebuildSession listed;
 
   private final WheelSelector selector;
 
@@ -87,7 +87,7 @@ final class ServeRun implements Jobs {
       Wheels wheels,
       Path evidence,
       SigningKey key,
-      BuildService service,
+      WheelBuildService service,
       Progress progress)
       throws InterruptedException {
     this.options = options;
@@ -317,7 +317,7 @@ final class ServeRun implements Jobs {
   /// With new builds each time: what they remember is right for minutes, not for months.
   @Override
   public VerificationResult verify(Wheel wheel) throws InterruptedException {
-    try (CacheStore _ = inUse()) {
+    try (DiskCacheStore _ = inUse()) {
       boolean onlyRepository =
           policy.requiresRepository()
               && wheel.repository().map(RepositoryOutcome::isTemporary).orElse(true);
@@ -340,8 +340,8 @@ final class ServeRun implements Jobs {
   }
 
   /// What is used from now on stays in the store until this is closed.
-  private CacheStore inUse() {
-    return CacheStore.open(service.store().root());
+  private DiskCacheStore inUse() {
+    return DiskCacheStore.open(service.store().root());
   }
 
   private DistributionFile file(Wheel wheel) {
@@ -354,7 +354,7 @@ final class ServeRun implements Jobs {
 
   @Override
   public Path build(Wheel source, Path folder) throws InterruptedException {
-    try (CacheStore _ = inUse()) {
+    try (DiskCacheStore _ = inUse()) {
       DistributionFile file = file(source);
       Digest content =
           listed.index().downloadPinned(ProjectName.of(source.project()), file, service.store());
@@ -396,7 +396,7 @@ final class ServeRun implements Jobs {
     if (!policy.requiresRepository()) {
       return Optional.empty();
     }
-    try (CacheStore _ = inUse()) {
+    try (DiskCacheStore _ = inUse()) {
       return Optional.of(
           verifier(servers)
               .compareSource(

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.host.files.FolderArgumentExpander;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -80,7 +80,7 @@ public final class SourceOptions {
       description =
           "Install build tools from wheels (binary, the default), or build them too (source, needs"
               + " asaman lock).")
-  BuildDepsMode buildDeps = BuildDepsMode.BINARY;
+  BuildDepsInstallMode buildDeps = BuildDepsInstallMode.BINARY;
 
   @Option(
       names = {"--no-isolation", "--no-build-isolation"},
@@ -101,7 +101,7 @@ public final class SourceOptions {
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
         .or(() -> bundle.map(_ -> "--bundle"))
         .or(() ->
-            buildDeps == BuildDepsMode.SOURCE
+            buildDeps == BuildDepsInstallMode.SOURCE
                 ? Optional.of("--build-deps=source")
                 : Optional.empty());
   }
@@ -213,7 +213,7 @@ public final class SourceOptions {
         option + " needs a lock file, and a source distribution has none",
         "name a requirements file");
     throwUsageIf(
-        !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDepsMode.SOURCE),
+        !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDepsInstallMode.SOURCE),
         "--bundle and --build-deps=source are not for project folders",
         "name a requirements file");
     throwUsageIf(
@@ -221,7 +221,7 @@ public final class SourceOptions {
         option + " and --no-isolation cannot be combined",
         "use one of them");
     throwUsageIf(
-        buildDeps == BuildDepsMode.SOURCE && skipBuildDeps,
+        buildDeps == BuildDepsInstallMode.SOURCE && skipBuildDeps,
         "--build-deps=source and --skip-build-deps cannot be combined",
         "use one of them");
     throwUsageIf(

@@ -14,7 +14,7 @@ import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.VerdictReport;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
@@ -127,7 +127,7 @@ public final class StressCommand extends ProgramCommand {
         : common.request(what, repair.repair(), servers);
   }
 
-  private static void sign(List<Verdict> verdicts, EvidenceFolder folder, CacheStore store) {
+  private static void sign(List<Verdict> verdicts, EvidenceFolder folder, DiskCacheStore store) {
     verdicts.stream()
         .filter(Verdict::isReproducible)
         .flatMap(verdict -> verdict.record().stream())

@@ -17,9 +17,9 @@ import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.settings.PackageIndexOptions;
-import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -122,7 +122,7 @@ public final class SyncCommand extends ProgramCommand {
       order = Help.RARE,
       description =
           "Install build tools from wheels (binary), or build them too (source). Default: as in your settings, else binary.")
-  Optional<BuildDepsMode> buildDeps = Optional.empty();
+  Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
   @Mixin PackageOptions packages = new PackageOptions();
   @Mixin ToolchainOption toolchain = new ToolchainOption();
@@ -225,7 +225,7 @@ public final class SyncCommand extends ProgramCommand {
                 repair.repair(),
                 remote.choice(console.environment())),
             upgrade.choice(buildDeps, List.of(), List.of()),
-            LockOptions.DEFAULT,
+            BuildLockOptions.DEFAULT,
             locked
                 ? SyncRequest.Mode.LOCKED
                 : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BundledLibraryFinder;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import picocli.CommandLine.Option;
 
@@ -45,7 +45,7 @@ final class UpgradeOption {
   }
 
   LockUpdateOptions choice(
-      Optional<BuildDepsMode> from, List<String> seeds, List<String> binaries) {
+      Optional<BuildDepsInstallMode> from, List<String> seeds, List<String> binaries) {
     boolean all = names.contains(ALL);
     return new LockUpdateOptions(
         from,

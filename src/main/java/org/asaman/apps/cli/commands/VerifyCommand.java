@@ -22,10 +22,10 @@ import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
-import org.asaman.engine.build.output.WheelInventory;
+import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.ProjectConfig;
@@ -309,7 +309,7 @@ public class VerifyCommand extends ProgramCommand {
         Stream.of(HostedWheels.Kind.values())
             .filter(one -> one.name().equalsIgnoreCase(wheels))
             .findFirst();
-    Optional<WheelInventory> ours =
+    Optional<AvailableWheelInventory> ours =
         kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(named));
     Optional<Baseline> baseline =
         since.baseline(
@@ -420,7 +420,7 @@ public class VerifyCommand extends ProgramCommand {
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private WheelInventory ownWheels(VerifyTargets named) {
+  private AvailableWheelInventory ownWheels(VerifyTargets named) {
     throwUsageIf(
         !Files.isDirectory(Path.of(wheels)),
         "--wheels " + wheels + " is neither a folder nor best, pure or native",
@@ -441,7 +441,7 @@ public class VerifyCommand extends ProgramCommand {
             || recipes.isPresent(),
         "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
         "to check the wheels themselves, name their folder in another run");
-    return WheelInventory.scan(
+    return AvailableWheelInventory.scan(
         Path.of(wheels),
         named.environments.getFirst().root(),
         VerifiedNotes.noted(
@@ -451,7 +451,7 @@ public class VerifyCommand extends ProgramCommand {
 
   /// What is done with the results while the engine is at hand.
   void finish(
-      BuildService service,
+      WheelBuildService service,
       Progress progress,
       Verification verification,
       SignedResults results,

@@ -17,7 +17,7 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.VendoredCrates;
@@ -43,7 +43,7 @@ public final class BuildActionFactory {
   private static final SortedMap<String, Digest> NO_CARGO_LOCKS = new TreeMap<>();
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PythonInterpreter interpreter;
   private final BuildEnvironmentVariables variables;
   private final BuildTimeouts timeouts;
@@ -90,19 +90,19 @@ public final class BuildActionFactory {
 
   /// Whether the build backend should build the package or only list its build requirements.
   public enum Goal {
-    /// Stops once the backend has listed its build requirements.
+    /// Only asks the build backend for the package's build requirements.
     QUERY_REQUIREMENTS,
     BUILD
   }
 
-  /// Describes one sandboxed run of the build backend: its command and all its inputs.
+  /// Creates the command and inputs for one sandboxed run of the build backend.
   ///
-  /// The system's compilers are not counted as inputs, because they cannot affect a pure Python
+  /// The run's cache key omits the system's compilers, because they cannot affect a pure Python
   /// wheel. For a native wheel, add them with [#withToolchain].
   ///
   /// @param venvDigest the digest of the build's virtual environment; empty with `--no-isolation`
-  /// @param satisfiedRequirements the installed build requirements, or empty to skip the check for
-  ///   missing ones
+  /// @param satisfiedRequirements the build requirements that are installed. If this list is
+  ///   present, the run checks whether the backend needs any others
   public BuildAction create(
       SourcePackage source,
       Optional<Digest> venvDigest,
@@ -252,9 +252,10 @@ public final class BuildActionFactory {
 
   /// Returns the text of `runner.py`, the script that calls the build backend.
   ///
-  /// On Linux, the script verifies its Python interpreter by reading `/proc/self/maps` and
-  /// `sys.base_prefix`. On macOS and Windows, this method removes both checks. Those systems have
-  /// no `/proc`, and Homebrew's Python changes `sys.base_prefix` at startup.
+  /// The script checks that it runs on the expected Python. For macOS and Windows, this method
+  /// removes two of the checks:
+  /// - `/proc/self/maps`, because those systems have no `/proc`
+  /// - `sys.base_prefix`, because Homebrew's Python changes it at startup
   static String loadRunnerScript(String platform) {
     String script = ClasspathResources.text("engine/frontend/runner.py");
     return platform.startsWith("linux")

@@ -159,9 +159,9 @@ public final class BuildActionRunner {
 
   /// Returns the local or remote executor for a package's build commands.
   ///
-  /// Remote workers have no network access, so a command that needs the network falls back to this
-  /// machine. The fallback requires a custom root file system (`--root` or `--hermetic`), which
-  /// gives local and remote builds the same system files.
+  /// Remote workers have no network access, so a command that needs the network runs on this
+  /// machine instead. This fallback is allowed only with `--root` or `--hermetic`, because those
+  /// options give local and remote builds the same root file system.
   public BuildActionExecutor executorFor(SourcePackage source) {
     return executorFor(source.pins());
   }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -65,7 +65,7 @@ public sealed interface BuildBackendResponse {
   record Failed(String message) implements BuildBackendResponse {}
 
   /// Reads the build backend's response from the exit code and output files of a finished build.
-  static BuildBackendResponse fromResult(BuildActionResult result, CacheStore store) {
+  static BuildBackendResponse fromResult(BuildActionResult result, DiskCacheStore store) {
     return switch (result.exitCode()) {
       case 0 -> readOutputs(result, store);
       case BuildActionExecutor.TIMED_OUT ->
@@ -82,7 +82,7 @@ public sealed interface BuildBackendResponse {
     };
   }
 
-  private static BuildBackendResponse readOutputs(BuildActionResult result, CacheStore store) {
+  private static BuildBackendResponse readOutputs(BuildActionResult result, DiskCacheStore store) {
     Optional<JsonNode> resultJson = readJson(result, "result.json", store);
     if (resultJson.isEmpty()
         && result
@@ -100,18 +100,19 @@ public sealed interface BuildBackendResponse {
 
   /// Returns all build requirements that the backend reported, even if the build failed afterwards.
   /// Returns an empty `Optional` if the backend exited before reporting them.
-  static Optional<List<String>> readRequirements(BuildActionResult result, CacheStore store) {
+  static Optional<List<String>> readRequirements(BuildActionResult result, DiskCacheStore store) {
     return readRequirements(result, "requires", store);
   }
 
   private static Optional<List<String>> readRequirements(
-      BuildActionResult result, String field, CacheStore store) {
+      BuildActionResult result, String field, DiskCacheStore store) {
     return readJson(result, REQUIRES_FILE, store)
         .map(json ->
             json.path(field).valueStream().map(requirement -> requirement.asString("")).toList());
   }
 
-  static Optional<JsonNode> readJson(BuildActionResult result, String fileName, CacheStore store) {
+  static Optional<JsonNode> readJson(
+      BuildActionResult result, String fileName, DiskCacheStore store) {
     return result
         .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
         .filter(file -> file.digest().size() <= MAX_RESPONSE_BYTES)

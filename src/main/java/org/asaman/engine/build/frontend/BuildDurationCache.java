@@ -2,13 +2,13 @@ package org.asaman.engine.build.frontend;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
 /// Remembers how long each package took to build, in order to estimate future build times. Builds
 /// under 30 seconds are not recorded.
-public record BuildDurationCache(CacheStore store) {
+public record BuildDurationCache(DiskCacheStore store) {
   private static final Duration MIN_RECORDED_DURATION = Duration.ofSeconds(30);
 
   public Optional<Duration> find(ProjectName name) {

@@ -76,8 +76,9 @@ public record BuildEnvironmentVariables(
 
   /// Returns all environment variables of a build, including those from the package's settings.
   ///
-  /// Paths in variables such as `HOME` and `TMPDIR` are fixed, even if `variant` selects another
-  /// build directory. This lets a reproducibility test change the build directory and nothing else.
+  /// Variables such as `HOME` and `TMPDIR` keep their usual values even if the given variant moves
+  /// the build directory. A reproducibility test can thus change the build directory and nothing
+  /// else.
   public SortedMap<String, String> forBuild(SourcePackage source, BuildVariant variant) {
     return forBuild(
         source.release(),

@@ -17,9 +17,10 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
 
   private static final int MAX_LINE_LENGTH = 1000;
 
-  /// Searches the end of a build log for a known error, such as a missing header, and suggests a
-  /// fix. If the user's settings already contain that fix, looks for another error first. Terminal
-  /// escape sequences are removed from the excerpt.
+  /// Searches the end of a build log for a known error, such as a missing header. Returns a
+  /// suggested fix and a log excerpt without terminal escape sequences.
+  ///
+  /// If several errors match, prefers one whose fix is not yet in the user's settings.
   static BuildFailureExplanation fromLog(String log, BuildFixAdvisor advisor) {
 
     List<String> logLines =

@@ -30,8 +30,8 @@ record BuildFixAdvisor(
     BuildToolSource toolSource,
     DistroPackageLookup distro,
     Map<ProjectName, VersionSpecifierSet> applicationPackages) {
-  /// With setuptools, setting `CFLAGS` replaces Python's default compiler flags, so a suggested
-  /// value must repeat them.
+  /// Python's default compiler flags. When asaman suggests a `CFLAGS` value to the user, it must
+  /// include these flags, because setuptools drops them once `CFLAGS` is set.
   private static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
 
   private static final String PRETEND_VERSION_VARIABLE = "SETUPTOOLS_SCM_PRETEND_VERSION";
@@ -148,8 +148,8 @@ record BuildFixAdvisor(
   /// @param library a name such as `iconv`. It ends up in the linker's command line, so never take
   ///   it from the untrusted build log
   BuildFailureHint suggestLinkerFlag(String library) {
-    // LDFLAGS come before the object files on the linker's command line. With Python's default
-    // flags the linker would drop the library as unused, so pass --no-as-needed.
+    // The linker sees LDFLAGS before the object files that call the library. With Python's default
+    // flags, it would therefore drop the library as unused. --no-as-needed prevents that.
     Map<String, String> variables =
         appendMissingFlags(
             "", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
@@ -194,8 +194,10 @@ record BuildFixAdvisor(
                 variables));
   }
 
-  /// Appends `flags` to each variable that lacks them, and returns only the changed variables. An
-  /// unset variable starts from `defaultValue`.
+  /// Returns new values for the named environment variables, with `flags` appended. A variable that
+  /// already contains the flags is left out.
+  ///
+  /// @param defaultValue the value to append to if a variable is not set
   private Map<String, String> appendMissingFlags(
       String defaultValue, String flags, String... variableNames) {
     return Stream.of(variableNames)
@@ -258,7 +260,8 @@ record BuildFixAdvisor(
   }
 
   /// Suggests adding an undeclared build dependency, such as numpy, to `extra-build-requires`. If
-  /// the application also depends on that package, suggests the same version.
+  /// the user's application also depends on it, the suggestion uses the application's version
+  /// specifier.
   ///
   /// @param name the missing module or package
   BuildFailureHint suggestBuildRequirement(String name) {
@@ -310,11 +313,11 @@ record BuildFixAdvisor(
         PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
   }
 
-  /// Suggests restricting a build tool's version, as in `cython<3`. The suggestion covers only the
-  /// release that failed to build, because later releases may need other tool versions.
+  /// Suggests restricting a build tool's version. The suggestion applies only to the package
+  /// version that failed to build, because later versions may need other tool versions.
   ///
-  /// @param bound may be written to the user's settings, so never take it from the untrusted build
-  ///   log
+  /// @param bound the restriction, such as `cython<3`. It may be written to the user's settings, so
+  ///   it must not come from the untrusted build log
   BuildFailureHint suggestVersionBound(Requirement bound) {
     String message = "the build needs " + bound;
     return findManualFixHint(message)
@@ -365,10 +368,10 @@ record BuildFixAdvisor(
   }
 
   /// Returns true if a build requirement from an untrusted sdist is safe to copy into the user's
-  /// settings.
-  ///
-  /// The required package must be a well-known build tool or a dependency of the application. URLs
-  /// and markers are rejected. The only allowed extra is `toml`, as in `setuptools-scm[toml]>=8`.
+  /// settings. A safe requirement:
+  /// - names a well-known build tool or a dependency of the user's application
+  /// - has no URL and no environment marker
+  /// - has no extra except `toml`, as in `setuptools-scm[toml]>=8`
   private boolean isSafeToCopy(Requirement requirement) {
     return knownProjects().anyMatch(requirement.name()::equals)
         && requirement
@@ -383,8 +386,9 @@ record BuildFixAdvisor(
 
   /// Returns true if two requirements conflict, as `cython<3` and `cython>=3.1` do.
   ///
-  /// To find a version that satisfies both, this tries each range boundary and a version just above
-  /// it. Versions 0 and 99999 cover open-ended ranges.
+  /// They conflict if no sample version satisfies both. The samples are each version that the
+  /// requirements mention, and a version just above it. For open-ended ranges, versions 0 and 99999
+  /// are tried too.
   private static boolean areIncompatible(Requirement first, Requirement second) {
     VersionSpecifierSet intersection = first.specifier().and(second.specifier());
     return first.name().equals(second.name())
@@ -396,8 +400,9 @@ record BuildFixAdvisor(
             .noneMatch(intersection::contains);
   }
 
-  /// Returns a hint on how to add a missing build tool by hand. Returns empty for an isolated build
-  /// of a dependency, where the `extra-build-requires` setting can add the tool instead.
+  /// Returns a hint on how to add a missing build tool by hand. This applies to the user's own
+  /// project and to builds with `--no-isolation`. Returns empty for other builds, because the
+  /// `extra-build-requires` setting can add the tool there.
   private Optional<BuildFailureHint> findManualFixHint(String message) {
     return switch (toolSource) {
       case PACKAGE -> Optional.empty();
@@ -418,12 +423,12 @@ record BuildFixAdvisor(
     return toHint(suggestion.reason(), suggestion);
   }
 
-  /// Converts suggested settings into a hint. If there is nothing to add, the hint says that the
-  /// settings are already in place.
+  /// Creates a hint that tells the user which settings to add. If the suggestion is empty, the hint
+  /// says that the settings are already in place.
   ///
-  /// `asaman sync --fix` applies the hint only if the failed package is well known or a dependency
-  /// of the application. Any other package may have been pulled in by a malicious sdist, in order
-  /// to get the user's settings changed.
+  /// `asaman sync --fix` adds the settings automatically only for the application's dependencies
+  /// and for the well-known packages in [#PROJECTS_BY_MODULE]. Otherwise a malicious sdist could
+  /// change the user's settings by requiring a package whose build fails.
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
         ? BuildFailureHint.alreadyApplied(message + ", though it has the setting for that")

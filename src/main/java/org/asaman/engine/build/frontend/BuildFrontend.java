@@ -16,7 +16,7 @@ import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironme
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.VendoredCrates;
@@ -30,7 +30,7 @@ import org.asaman.formats.requirements.Version;
 /// A PEP 517 build frontend. It installs a package's build requirements and calls the build
 /// backend, and repeats both steps while the backend reports additional requirements.
 public record BuildFrontend(
-    CacheStore store,
+    DiskCacheStore store,
     Map<String, String> markers,
     BuildEnvironmentFactory environmentFactory,
     PinnedBuildToolValidator pinValidator,
@@ -59,14 +59,15 @@ public record BuildFrontend(
 
   /// The inputs and result of one call to the build backend.
   ///
-  /// @param pureAction the cache key for a pure Python wheel, which omits the compiler versions
-  /// @param toolchainAction the cache key for a native wheel, which includes the compiler versions.
-  ///   Equals `pureAction` if a pure Python wheel was found in the cache
+  /// @param pureAction the build step without compiler versions, used as the cache key of a pure
+  ///   Python wheel
+  /// @param toolchainAction the build step with compiler versions, used as the cache key of a
+  ///   native wheel. After a cache hit for a pure Python wheel, this field just repeats
+  ///   `pureAction`
   /// @param environment the build's virtual environment; empty with `--no-isolation`
-  /// @param satisfiedRequirements the build requirements confirmed to be installed; absent if no
-  ///   check ran
-  /// @param dynamicRequirements the requirements that `get_requires_for_build_wheel` added to the
-  ///   declared ones
+  /// @param satisfiedRequirements the build requirements confirmed to be installed; absent if they
+  ///   were not checked
+  /// @param dynamicRequirements the extra requirements from `get_requires_for_build_wheel`
   /// @param previousAttempts earlier calls that stopped because the backend needed more build
   ///   requirements
   public record Attempt(
@@ -278,8 +279,8 @@ public record BuildFrontend(
             + BuildBackendResponse.abbreviate(dynamicRequirements.getLast()));
   }
 
-  /// Lists the requirements that need no further installation. These are `seenRequirements`, plus
-  /// an unversioned requirement such as `wheel` for each installed package.
+  /// Lists requirements that the installed build tools are known to satisfy. The list contains
+  /// `seenRequirements` and the bare name of each installed tool, such as `setuptools`.
   private static List<String> listSatisfiedRequirements(
       Set<String> seenRequirements, ResolvedBuildRequirements requirements) {
     return Stream.concat(
@@ -300,8 +301,9 @@ public record BuildFrontend(
 
   /// Caches a successful build, and returns its cache key.
   ///
-  /// For a pure Python wheel, the key omits the compiler versions, because they cannot affect the
-  /// wheel. The earlier backend calls for that wheel are then cached in the same way.
+  /// Compilers cannot affect a pure Python wheel, so its cache key omits their versions. If
+  /// building that wheel took several calls to the build backend, each call is cached under such a
+  /// key.
   public BuildAction cacheResult(Attempt attempt, boolean isPure) throws InterruptedException {
     BuildAction action = isPure ? attempt.pureAction() : attempt.toolchainAction();
     cacheResult(action, attempt);

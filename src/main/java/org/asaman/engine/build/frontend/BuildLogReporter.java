@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -22,14 +22,14 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// Saves build logs, and turns failed builds into errors with a log excerpt and a hint.
 ///
 /// @param isolation false if the user passed `--no-isolation`
-/// @param applicationPackages the package versions that the user's application allows. A hint to
-///   add a missing build tool suggests the same versions
+/// @param applicationPackages the application's dependencies and their allowed versions. If a build
+///   lacks one of these packages, the hint suggests those versions
 public record BuildLogReporter(
-    CacheStore store,
+    DiskCacheStore store,
     Supplier<DistroPackageLookup> distro,
     boolean isolation,
     Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
-    PlatformBuildStrategy buildStrategy) {
+    NativeOrCrossBuildStrategy buildStrategy) {
 
   public String read(BuildActionResult result) {
     return store.readText(result.log());

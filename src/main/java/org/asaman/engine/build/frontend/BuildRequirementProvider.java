@@ -23,12 +23,13 @@ public sealed interface BuildRequirementProvider {
       BuildToolWheelProvider wheelProvider)
       implements BuildRequirementProvider {}
 
-  /// Installs exactly the build tools listed in `pinFile`, such as asaman's lock file, without
-  /// running a resolver.
+  /// Installs exactly the pinned build tools, without running a resolver.
   ///
   /// @param dynamicRequirements the additional requirements that the build backend requested when
   ///   the tools were pinned
-  /// @param allowedRequirements build tools to accept even if the package does not declare them
+  /// @param allowedRequirements build tools that may be pinned even if the package does not declare
+  ///   them
+  /// @param pinFile the file that pins the tools, such as asaman's lock file
   /// @param crates the pinned Rust crates; empty to use the package's own `Cargo.lock`
   record Locked(
       ResolvedBuildRequirements requirements,

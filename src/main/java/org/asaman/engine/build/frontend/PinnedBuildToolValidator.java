@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolDependencyGraph;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.Requirement;
 /// Checks that a package's pinned build tools are exactly the ones it needs. A tool is needed if
 /// the package, its build backend or the user's settings require it.
 public final class PinnedBuildToolValidator {
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Map<String, String> markers;
   private final List<String> configuredPythonVersions;
   private final ComputeOnceMap<Digest, List<Requirement>> dependencyCache = new ComputeOnceMap<>();
@@ -29,7 +29,7 @@ public final class PinnedBuildToolValidator {
   /// @param configuredPythonVersions the exact Python versions that the user's settings allow, such
   ///   as `3.12.4`; empty if they allow any version
   public PinnedBuildToolValidator(
-      CacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
+      DiskCacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
     this.configuredPythonVersions = configuredPythonVersions;
     this.store = store;
     this.markers = markers;
@@ -59,18 +59,18 @@ public final class PinnedBuildToolValidator {
     boolean _ = graph.addOptional(allowedRequirements);
     if ((source.usesBackendRequirements() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
         && graph.unsatisfiedRequirements().isEmpty()) {
-      // Ask the build backend for its requirements in three situations:
+      // Ask the build backend what it requires for each of three kinds of build:
       // 1. A normal wheel build.
-      // 2. A build without system programs. Many backends then also request CMake or Ninja.
-      // 3. An sdist build. The build lock of a local project also pins the sdist's build tools.
+      // 2. A build with no system programs on PATH. Many backends then also request CMake or Ninja.
+      // 3. An sdist build, because a local project's build lock file pins the tools for that too.
       for (BuildVariant queryVariant :
           List.of(
               variant,
               BuildEnvironmentVariables.withoutSystemPrograms(source, variant),
               variant.forSdist())) {
-        // Ask the build backend for its requirements, with only the tools installed that are
-        // already known to be required. Any other pinned tool could be malicious, and could make
-        // the backend report it as required.
+        // Install only the tools that are already known to be required, and then ask the build
+        // backend what else it needs. Installing the other pinned tools would be unsafe: a
+        // malicious tool could add itself to the backend's answer.
         boolean madeProgress = true;
         while (madeProgress && !graph.unreachableTools().isEmpty()) {
           madeProgress =
@@ -108,12 +108,12 @@ public final class PinnedBuildToolValidator {
     }
   }
 
-  /// Throws if the Python patch version in the build lock changes which build requirements or
-  /// constraints apply.
+  /// Throws if a build requirement or constraint is switched on or off merely by the Python patch
+  /// version that asaman's lock file pins.
   ///
   /// Suppose that the user asks for Python 3.12, and a requirement has the marker
   /// `python_full_version >= "3.12.4"`. Without this check, an attacker could disable that
-  /// requirement by pinning 3.12.3 in the build lock.
+  /// requirement by pinning 3.12.3.
   private void requireSameMarkerResults(
       SourcePackage source, PinnedBuildInputsFile pinFile, BuildToolDependencyGraph graph) {
     List<List<String>> differences =

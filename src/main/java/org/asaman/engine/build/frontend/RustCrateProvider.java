@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.CrateVendorer;
@@ -29,7 +29,7 @@ public final class RustCrateProvider {
   /// The Python build tools that invoke Cargo.
   private static final List<String> RUST_BUILD_TOOLS = List.of("maturin", "setuptools-rust");
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Function<SourcePackage, CrateVendorer> vendorerFactory;
   private final boolean writesLock;
   private final ProgressListener listener;
@@ -37,12 +37,13 @@ public final class RustCrateProvider {
       new ConcurrentHashMap<>();
   private final Set<String> warnedPackages = ConcurrentHashMap.newKeySet();
 
-  /// Creates a provider that warns about unpinned crates if a package has no `Cargo.lock`.
+  /// Creates a provider of Rust crates. The provider warns about unpinned crates if a package has
+  /// no `Cargo.lock`.
   ///
-  /// @param writesLock true if this run pins the crates in asaman's lock file, which makes the
-  ///   warning unnecessary
+  /// @param writesLock true if this run writes asaman's lock file. That file pins the crates, so
+  ///   the warning is skipped
   public RustCrateProvider(
-      CacheStore store,
+      DiskCacheStore store,
       Function<SourcePackage, CrateVendorer> vendorerFactory,
       boolean writesLock,
       ProgressListener listener) {
@@ -57,10 +58,11 @@ public final class RustCrateProvider {
         .anyMatch(wheel -> RUST_BUILD_TOOLS.contains(wheel.name().toString()));
   }
 
-  /// Returns the vendored Rust crates for a build, or empty if the build does not run Cargo.
+  /// Returns the vendored Rust crates for a build, or empty if the build does not run Cargo. A
+  /// build runs Cargo if it has a Cargo project and a Rust build tool, such as maturin.
   ///
-  /// A build runs Cargo if it has a Cargo project and a Rust build tool, such as maturin. If
-  /// `installedTools` is absent, this method assumes that such a tool is installed.
+  /// @param installedTools the installed build tools. Pass an empty `Optional` to assume that a
+  ///   Rust build tool is installed
   Optional<VendoredCrates> vendorIfNeeded(
       SourcePackage source,
       BuildRequirementProvider provider,
@@ -70,8 +72,8 @@ public final class RustCrateProvider {
     boolean needsCrates =
         !source.cargo().isEmpty()
             && installedTools.map(RustCrateProvider::hasRustBuildTool).orElse(true);
-    // Validate the crates in the build lock even if this build needs none, because they will still
-    // appear in the wheel's SBOM.
+    // The crates pinned in the build lock file appear in the wheel's SBOM. So validate them even if
+    // this build needs no crates.
     if (provider instanceof BuildRequirementProvider.Locked locked
         && locked
             .crates()
@@ -98,9 +100,9 @@ public final class RustCrateProvider {
 
   /// Returns advice on how to pin Rust crate versions.
   ///
-  /// Third-party packages get their crates pinned in the build lock. The user's own project must
-  /// use a `Cargo.lock` instead, so that the user can change its crates without updating the build
-  /// lock.
+  /// The crates of third-party packages are pinned in asaman's lock file. The user's own project
+  /// must use a `Cargo.lock` instead, so that changing a crate needs no update to asaman's lock
+  /// file.
   private static String pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
@@ -195,7 +197,7 @@ public final class RustCrateProvider {
   /// Converts vendored crates to the form saved in lock files: the list of crates and the text of
   /// each generated `Cargo.lock`.
   public static LockedCrates toLockedCrates(
-      Optional<VendoredCrates> vendoredCrates, CacheStore store) {
+      Optional<VendoredCrates> vendoredCrates, DiskCacheStore store) {
     SortedMap<String, String> lockContents = new TreeMap<>();
     vendoredCrates
         .map(VendoredCrates::generatedLocks)

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -29,10 +29,10 @@ public final class DependencyWheelFinder {
       Map.of("psycopg-c", "psycopg", "psycopg-binary", "psycopg");
 
   private final Map<Release, Digest> wheels = new ConcurrentSkipListMap<>();
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Map<String, String> markers;
 
-  public DependencyWheelFinder(CacheStore store, Map<String, String> markers) {
+  public DependencyWheelFinder(DiskCacheStore store, Map<String, String> markers) {
     this.store = store;
     this.markers = markers;
   }
@@ -43,7 +43,8 @@ public final class DependencyWheelFinder {
       SortedMap<ProjectName, Digest> available, SortedSet<ProjectName> missing) {}
 
   /// Returns the package that a known plug-in extends, such as `psycopg` for `psycopg-c`. That
-  /// package must be imported before the plug-in. Its import name equals its package name.
+  /// package must be imported before the plug-in. The result works as both a package name and an
+  /// import name.
   static Optional<String> pluginHost(Release release) {
     return Optional.ofNullable(PLUGIN_HOSTS.get(release.name().value()));
   }

@@ -14,7 +14,7 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.digest.Digest;
@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// With `--hermetic`, the check runs without the build's compilers and libraries, because the
 /// wheel's users will not have them either.
 public record WheelLoadActionFactory(
-    CacheStore store, TargetSystem system, BuildActionFactory buildActionFactory) {
+    DiskCacheStore store, TargetSystem system, BuildActionFactory buildActionFactory) {
   static final String RESPONSE_FILE = "load.json";
   private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
 
@@ -57,12 +57,13 @@ public record WheelLoadActionFactory(
           .map("lib%s.so*"::formatted)
           .toList();
 
-  /// A wheel whose modules are imported as a test.
+  /// A wheel to test by importing its modules.
   ///
   /// @param prebuiltBinaries the binaries that came prebuilt in the sdist. They may be for other
   ///   platforms
-  /// @param selfContained true if the wheel must bundle the shared libraries that it needs, except
-  ///   for basic ones such as glibc, GPU drivers, and those in `systemLibraries`
+  /// @param selfContained true if the wheel must bundle the shared libraries that it needs. GPU
+  ///   drivers and basic libraries such as glibc are exempt
+  /// @param systemLibraries further libraries that the wheel may load from the system
   record WheelUnderTest(
       Release release,
       Digest digest,

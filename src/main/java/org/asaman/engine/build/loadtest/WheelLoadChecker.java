@@ -10,7 +10,7 @@ import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -39,7 +39,7 @@ import tools.jackson.databind.JsonNode;
 /// Tests a wheel by importing its modules in a sandbox. If an import fails, decides whether the
 /// wheel is broken or just needs something that the sandbox lacks, such as a GPU driver.
 public record WheelLoadChecker(
-    CacheStore store,
+    DiskCacheStore store,
     TargetSystem system,
     WheelLoadActionFactory actionFactory,
     BuildActionRunner runner,
@@ -385,9 +385,9 @@ public record WheelLoadChecker(
       PublishedWheelFileList publishedPaths) {
     return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
-      // A missing shared library might be part of a dependency that was not installed for this
-      // test. Blame the wheel only if all dependencies were installed, or if the wheel should
-      // bundle its libraries.
+      // A missing shared library might belong to a dependency that was not installed for this test.
+      // So the wheel counts as broken only if all dependencies were installed, or if the wheel is
+      // supposed to contain the libraries that it needs.
       case LIBRARY -> hasAllDependencies || system.bundlesLibraries();
       case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->

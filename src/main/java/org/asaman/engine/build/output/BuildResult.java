@@ -2,13 +2,13 @@ package org.asaman.engine.build.output;
 
 import java.util.List;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.plan.RequirementsForInterpreter;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 
 /// The results of `asaman build`, grouped by Python interpreter. An interpreter that had nothing to
 /// build is omitted.
 public record BuildResult(
-    List<InterpreterResult> interpreterResults, List<RequirementsForInterpreter> inputs) {
+    List<InterpreterResult> interpreterResults, List<InterpreterFilteredRequirements> inputs) {
   public BuildResult {
     interpreterResults = List.copyOf(interpreterResults);
   }

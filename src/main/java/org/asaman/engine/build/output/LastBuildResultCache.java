@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -32,11 +32,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Remembers which wheels the previous `asaman build` produced. If no input has changed, the next
 /// run restores those wheels and skips all other work.
-public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path output) {
-  /// Returns the cache for this build's results. Returns empty if the build's inputs can change
-  /// without asaman noticing, as with an unpinned requirement or a remote `--find-links` URL.
+public record LastBuildResultCache(LastRunCache runCache, DiskCacheStore store, Path output) {
+  /// Returns the cache for this build's results, or empty if caching is unsafe. Caching is unsafe
+  /// if an input can change unnoticed, such as an unpinned requirement or a remote `--find-links`
+  /// page.
   ///
-  /// @param machineState describes the machine's Python, compilers and indexes, for the cache key
+  /// @param machineState supplies a description of this machine's Python, compilers and package
+  ///   indexes. The description becomes part of the cache key
   public static Optional<LastBuildResultCache> of(
       BuildPlan plan,
       Supplier<String> machineState,
@@ -61,8 +63,8 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
         || findLinksFolders.size() < plan.indexOptions().findLinks().size()) {
       return Optional.empty();
     }
-    // Watching files is not enough, because environment variables also affect the requirements and
-    // the uv or pip settings. So put their parsed values in the key. Add today's date, because
+    // The cache key includes the parsed requirements and uv or pip settings, because environment
+    // variables can change them even if no file changes. It also includes today's date, because
     // cached index responses can expire after a day.
     List<?> key =
         List.of(
@@ -77,7 +79,7 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
                         + requirement.configSettings())
                 .toList(),
             Stream.concat(
-                    plan.inputs().stream().map(RequirementsForInterpreter::installer),
+                    plan.inputs().stream().map(InterpreterFilteredRequirements::installer),
                     plan.packages().stream().map(PackageBuildPlan::installer))
                 .map(PackageManagerBuildConfig::fingerprint)
                 .toList());

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -34,7 +34,7 @@ import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 public final class LastRunCache implements ProgressListener {
   private static final String FIELD_SEPARATOR = "\0";
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Digest key;
   private final TrackedEnvironmentVariables environment;
   private final ProgressListener listener;
@@ -92,10 +92,10 @@ public final class LastRunCache implements ProgressListener {
     }
   }
 
-  /// Creates the cache for one command.
+  /// Creates the cache for one asaman command.
   ///
-  /// @param keyParts the values that make up the cache key, such as the command's options. Need not
-  ///   include files or environment variables, which this class tracks itself
+  /// @param keyParts the values that make up the cache key, such as the command's options. Callers
+  ///   can leave out files and environment variables, because this class tracks them separately
   public LastRunCache(SharedBuildResources resources, List<?> keyParts, ProgressListener listener) {
     this.store = resources.store();
     this.environment = TrackedEnvironmentVariables.of(resources.environment());
@@ -129,11 +129,11 @@ public final class LastRunCache implements ProgressListener {
     }
     FileAccessTracker.forEachProbe((query, firstResult) -> {
       if (!isWatched.test(query.path())) {
-        // Record the state in which the command first saw each file, so that an edit during the run
+        // Record each file's state as the command first saw it, so that an edit during the run
         // invalidates the cached result.
         //
-        // The command itself may write to watched paths, including the cache folder. For those,
-        // record the current state instead.
+        // The exceptions are the cache folder and the paths passed to `watch` or `recordWrite`. The
+        // command itself may write there, so record their current state.
         SortedMap<Path, String> watchedFiles = query.execute();
         watchedFiles.keySet().removeIf(isWatched.negate());
         SortedMap<Path, String> result = new TreeMap<>(firstResult);
@@ -145,8 +145,8 @@ public final class LastRunCache implements ProgressListener {
     variablePattern = environment.accessedNamesPattern();
   }
 
-  /// Fingerprints `path` again after the command has written to it. Otherwise the command's own
-  /// write would invalidate the cached result.
+  /// Updates the saved fingerprint of `path` after asaman itself has written to it. Otherwise the
+  /// next run would see a changed file and discard the cached result.
   public void recordWrite(Path path) {
     fileStates.put(
         path.toAbsolutePath().normalize(), FileDependentResultCache.fingerprintTree(path));

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
@@ -39,14 +39,14 @@ public final class OutputFolder {
   private final Path folder;
   private final Path recordFolder;
   private final Map<String, Digest> writtenWheels = new ConcurrentHashMap<>();
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final UserPrincipal user;
 
-  public OutputFolder(Path folder, CacheStore store) {
+  public OutputFolder(Path folder, DiskCacheStore store) {
     this(folder, OutputFolderLayout.WHEELS, store);
   }
 
-  public OutputFolder(Path folder, OutputFolderLayout layout, CacheStore store) {
+  public OutputFolder(Path folder, OutputFolderLayout layout, DiskCacheStore store) {
     this.recordFolder = layout.recordsFolder(folder);
     this.folder = folder;
     this.store = store;

@@ -17,7 +17,7 @@ import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
@@ -40,29 +40,30 @@ import org.asaman.formats.wheel.WheelTag;
 ///
 /// @param supportedTags the wheel tags that the target Python supports
 public record ValidatingWheelWriter(
-    CacheStore store,
+    DiskCacheStore store,
     OutputFolder output,
     OutputFolderLayout layout,
     WheelBuilder builder,
-    IncompleteWheelCheck incompleteCheck,
+    MissingWheelFilesCheck incompleteCheck,
     PublishedWheelDownloader wheelDownloader,
     WheelWarningReporter warningReporter,
     YankedReleaseCheck yankedCheck,
     WheelLoadChecker loadChecker,
     DependencyWheelFinder completedWheels,
-    ReusableWheelRegistry reusableWheels,
+    CrossPythonWheelCache reusableWheels,
     Supplier<Set<WheelTag>> supportedTags,
     ProgressListener listener)
     implements BuildCompletionCallback<ValidatingWheelWriter.PendingOutcome> {
-  /// A build result whose wheel may still need an import test. Call [#finish] to run the test once
-  /// the wheel's runtime dependencies are built.
+  /// A build result that may still need a test of whether its wheel can be imported. [#finish] runs
+  /// that test, so call it after the wheel's runtime dependencies are built.
   public interface PendingOutcome {
     PackageBuildOutcome finish() throws InterruptedException;
   }
 
   /// Returns a callback that passes each built wheel to this writer, and then to `nextCallback`.
   ///
-  /// @param pendingOutcomes receives the result of each call to this writer's [#onBuilt]
+  /// @param pendingOutcomes collects one result per built wheel. The wheel may still need its
+  ///   import test
   public <T> BuildCompletionCallback<T> andThen(
       BuildCompletionCallback<T> nextCallback, Collection<PendingOutcome> pendingOutcomes) {
     return new BuildCompletionCallback<>() {

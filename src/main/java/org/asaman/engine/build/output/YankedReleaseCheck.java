@@ -17,8 +17,8 @@ public final class YankedReleaseCheck {
   private final PackageIndexClient index;
   private final ProgressListener listener;
 
-  /// True once a request to the package index has failed. Later packages then skip this check
-  /// instead of waiting for it to fail again.
+  /// True once a request to the package index has failed. The remaining packages are then not
+  /// checked, to avoid waiting for more failing requests.
   private volatile boolean indexUnreachable;
 
   public YankedReleaseCheck(PackageIndexClient index, ProgressListener listener) {

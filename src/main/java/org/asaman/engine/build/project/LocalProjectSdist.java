@@ -7,7 +7,7 @@ import org.asaman.engine.source.fetch.SdistFetchRequest;
 
 /// An sdist built from a project folder.
 ///
-/// @param file a request to read the sdist from its file on disk
+/// @param file tells the wheel build where the sdist file is on disk
 /// @param pins the build tool and compiler versions for building both the sdist and its wheel
 public record LocalProjectSdist(
     BuiltWheel buildResult, SdistFetchRequest file, PinnedVersionsOrigin.Project pins) {

@@ -8,15 +8,15 @@ import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.PackageSourcePreparer;
+import org.asaman.engine.build.wheel.SourceCodePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
@@ -39,14 +39,14 @@ public record ProjectSdistBuilder(
     BuildSettings settings,
     PythonInterpreter python,
     SourceFetcher sourceFetcher,
-    PackageSourcePreparer sourcePreparer,
+    SourceCodePreparer sourcePreparer,
     BuildToolSelector toolSelector,
     ReproducibleSdistBuilder sdistBuilder,
     WheelBuilder wheelBuilder,
     ProgressListener listener) {
   private static final int MAX_LISTED_FILES = 50;
 
-  /// A copy of a project's files in the cache.
+  /// A project's files, after they have been copied into the cache.
   public record ProjectSnapshot(LocalProjectCheckout checkout, SourcePackage source) {}
 
   public ProjectSnapshot readProject(Path projectFolder) {
@@ -119,7 +119,7 @@ public record ProjectSdistBuilder(
         LocalProjectBuildPlan.unlocked(
             projectFolder,
             installerConfig.withSourcesOf(
-                InstallerConfigReader.readForProject(
+                PipAndUvSettingsReader.readForProject(
                     projectFolder, resources.environment(), python.markers())));
     ProjectSnapshot snapshot = readProject(projectFolder);
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
@@ -164,8 +164,9 @@ public record ProjectSdistBuilder(
                         .map(commitTime -> ExcludeNewerCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
             .orElse(ExcludeNewerCutoff.today(Instant.now()));
-    // Keep the sdist's `--exclude-newer` date if it is later than the date chosen above. `asaman
-    // verify` will rebuild the wheels with the sdist's date, and must get the same build tools.
+    // If the sdist was already built with a later `--exclude-newer` date, use that date for the
+    // wheels too. `asaman verify` will rebuild the wheels with that date, and must get the same
+    // build tools.
     if (existingSdist.isPresent()
         && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
       return existingSdist.get().pins().cutoff();

@@ -12,13 +12,13 @@ import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.wheel.BuiltDistribution;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.build.wheel.BuiltWheelOrSdist;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.OutputFolderLayout;
@@ -33,7 +33,7 @@ import org.asaman.formats.problem.Problem;
 /// Builds an sdist by calling the build backend in the sandbox, and rewrites the archive in
 /// canonical, reproducible form.
 public record ReproducibleSdistBuilder(
-    CacheStore store,
+    DiskCacheStore store,
     TargetSystem system,
     BuildSettings settings,
     BuildFrontend frontend,
@@ -45,7 +45,7 @@ public record ReproducibleSdistBuilder(
       throws InterruptedException {
     long startNanos = System.nanoTime();
     BuildFrontend.Attempt attempt = frontend.build(source, provider, variant.forSdist());
-    BuiltDistribution sdist = readSdist(source, attempt.result(), attempt.requirements());
+    BuiltWheelOrSdist sdist = readSdist(source, attempt.result(), attempt.requirements());
     return new BuiltWheel(
         source,
         sdist.fileName(),
@@ -65,7 +65,7 @@ public record ReproducibleSdistBuilder(
 
   /// Takes the sdist that a build produced, rewrites it in reproducible form and caches it. Throws
   /// if the build produced no sdist.
-  public BuiltDistribution readSdist(
+  public BuiltWheelOrSdist readSdist(
       SourcePackage source, BuildActionResult result, ResolvedBuildRequirements requirements) {
     String fileName =
         BuildBackendResponse.readJson(result, "result.json", store)
@@ -95,7 +95,7 @@ public record ReproducibleSdistBuilder(
                   archiveTimestamp(requirements),
                   extraFiles(source))
               .file();
-      return new BuiltDistribution(fileName, store.putFile(canonicalFile), rawDigest);
+      return new BuiltWheelOrSdist(fileName, store.putFile(canonicalFile), rawDigest);
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(_, String member, String message)
           ? new AsamanException(new Problem.BadArchive(fileName, member, message), e)
@@ -107,9 +107,9 @@ public record ReproducibleSdistBuilder(
     }
   }
 
-  /// Returns the files that asaman adds to the sdist: its own lock file in a `--hermetic` build,
-  /// and nothing otherwise. Anyone who reproduces the build needs that lock file, but most build
-  /// backends leave it out.
+  /// Returns the files to add to the sdist. A `--hermetic` build adds asaman's lock file, and other
+  /// builds add nothing. The lock file is needed to reproduce the build, but most build backends
+  /// leave it out.
   private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
         .findFile(source.tree(), source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
@@ -127,9 +127,9 @@ public record ReproducibleSdistBuilder(
 
   /// Returns the modification time for the files in the sdist, in epoch seconds.
   ///
-  /// A release build normally uses the `--exclude-newer` date of its build tools as this time.
-  /// `asaman verify` later recovers that date from the sdist, to rebuild with the same tool
-  /// versions.
+  /// In an sdist built for publishing, this is normally the `--exclude-newer` date that was used to
+  /// resolve the build tools. `asaman verify` can then read the date from the file times, and
+  /// rebuild with the same tool versions.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
     if (settings.layout() != OutputFolderLayout.RELEASE

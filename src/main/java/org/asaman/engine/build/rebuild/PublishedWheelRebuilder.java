@@ -29,7 +29,7 @@ import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsProgramRunner;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.TargetSystemFactory;
@@ -56,9 +56,10 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
 /// Rebuilds published wheels from source for `asaman verify`. Each instance uses one Python
-/// interpreter and one set of compilers. By default, the rebuilt wheels are not post-processed.
+/// interpreter and one set of compilers. By default, a rebuilt wheel is left exactly as the build
+/// backend wrote it.
 ///
-/// @param rebuilderFactory creates an instance that uses other compilers
+/// @param rebuilderFactory creates another rebuilder, for a plan with different compilers
 public record PublishedWheelRebuilder(
     BuildPlan plan,
     SharedBuildResources resources,
@@ -213,12 +214,15 @@ public record PublishedWheelRebuilder(
         workDirectory);
   }
 
-  public CacheStore store() {
+  public DiskCacheStore store() {
     return sourceFetcher.store();
   }
 
-  /// Validates an untrusted list of pinned build tools. Each tool must exist on the package index.
-  /// It must also be needed by the package or by `allowedRequirements`. Throws otherwise.
+  /// Validates an untrusted list of pinned build tools. Throws if a tool is missing from the
+  /// package index, or if the package does not need the tool.
+  ///
+  /// @param allowedRequirements additional build requirements that count as needed, along with
+  ///   their dependencies
   public void checkUntrustedTools(
       SourcePackage source,
       ToolSelection.Exact tools,

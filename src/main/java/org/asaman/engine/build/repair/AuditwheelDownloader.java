@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
@@ -17,7 +17,7 @@ import org.asaman.formats.resource.ClasspathResources;
 /// Provides auditwheel and the other tools that repair wheels. Their versions and hashes are pinned
 /// in the resource `repair-tools.txt`.
 public record AuditwheelDownloader(
-    CacheStore store,
+    DiskCacheStore store,
     TargetSystem system,
     BuildToolWheelProvider wheelProvider,
     Optional<String> offlineSource) {
@@ -33,7 +33,7 @@ public record AuditwheelDownloader(
   public static final List<PinnedBuildRequirement> PINS = TOOLS.stream().map(Tool::pin).toList();
   private static final Version MIN_PYTHON_VERSION = Version.parse("3.10");
 
-  private static Stream<BuildToolWheel> findCachedWheel(Tool tool, CacheStore store) {
+  private static Stream<BuildToolWheel> findCachedWheel(Tool tool, DiskCacheStore store) {
     PinnedBuildRequirement pin = tool.pin();
     return pin.hashes().stream()
         .flatMap(hash -> store.findBySha256(hash.hex()).stream())

@@ -18,7 +18,7 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
@@ -31,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Runs `repair.py`, asaman's wrapper around auditwheel, in the sandbox to inspect, repair or strip
 /// a wheel. The script reads its parameters from `request.json`.
 public record AuditwheelRunner(
-    CacheStore store,
+    DiskCacheStore store,
     TargetSystem system,
     BuildActionFactory actionFactory,
     BuildActionRunner runner,
@@ -45,8 +45,8 @@ public record AuditwheelRunner(
 
   /// Runs auditwheel on a wheel through asaman's `repair.py` script, or reuses a cached result.
   ///
-  /// @param parameters the JSON fields to pass to the script, besides standard ones such as the
-  ///   wheel's name
+  /// @param parameters extra JSON fields to pass to the script. Common fields, such as the wheel's
+  ///   name, are added automatically
   /// @param responseFile the name of the JSON file that the script writes
   /// @param canReuse tests whether a cached result is still valid
   Response execute(

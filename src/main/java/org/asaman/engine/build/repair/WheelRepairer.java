@@ -65,12 +65,12 @@ public record WheelRepairer(
   private record Inspection(
       Optional<String> platformTag, List<Library> libraries, boolean cached) {}
 
-  /// Bundles shared libraries into a wheel or strips its binaries, as options such as `--repair`
-  /// request. Returns empty if there is nothing to do.
+  /// Bundles shared libraries into a wheel or strips its binaries, depending on options such as
+  /// `--repair`. Returns empty if there is nothing to do.
   ///
-  /// Wheels tagged `any` are normally skipped. A `--hermetic` build still repairs them if they have
-  /// compiled code or an `include` setting, unless it uses the first version of asaman's build
-  /// rules.
+  /// A wheel with the platform tag `any` is repaired only if both conditions hold:
+  /// - The wheel has compiled code, or the user's `include` setting adds files to it.
+  /// - The build is `--hermetic`, and uses version 2 or later of asaman's build rules.
   public Optional<RepairedWheel> repairIfNeeded(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
@@ -211,8 +211,8 @@ public record WheelRepairer(
         response.cached());
   }
 
-  /// Returns true if a cached inspection, which lists the system libraries that a wheel needs, can
-  /// be reused. The inspection must have succeeded, and each library must be unchanged on disk.
+  /// Returns true if auditwheel's cached list of the system libraries that a wheel needs is still
+  /// valid. The cached run must have succeeded, and each listed library must be unchanged on disk.
   private boolean isInspectionUpToDate(
       BuildActionResult cachedResult, SystemLibraryInspector systemLibraries) {
     return BuildBackendResponse.readJson(cachedResult, "found.json", runner.store())
@@ -234,8 +234,8 @@ public record WheelRepairer(
         .allMatch(digest -> digest.isPresent() && digest.get().hash().equals(sha256));
   }
 
-  /// Returns the native files that were added to the wheel: first the libraries that auditwheel
-  /// bundled, then the files from the user's `include` setting.
+  /// Returns the native files that were copied ("grafted") into the wheel. The libraries that
+  /// auditwheel bundled come first, followed by the files from the user's `include` setting.
   private List<BuildRecord.Graft> collectGrafts(
       SourcePackage source,
       JsonNode json,

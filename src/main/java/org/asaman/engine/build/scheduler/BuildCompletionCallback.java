@@ -9,8 +9,8 @@ public interface BuildCompletionCallback<T> {
 
   /// Handles a successfully built wheel.
   ///
-  /// Implementations may start subprocesses, because this method runs on a long-lived platform
-  /// thread. That matters because sandboxed processes die with the thread that started them.
+  /// A sandboxed process is killed when the thread that started it ends. This method runs on a
+  /// long-lived platform thread, so implementations can safely start such processes.
   T onBuilt(BuiltWheel wheel) throws InterruptedException;
 
   /// Returns a result to reuse instead of building the package, such as a pure wheel already built

@@ -34,8 +34,10 @@ record BuildTaskGraph(
   }
 
   /// Creates a graph with tasks for the requested packages and, recursively, for their build
-  /// requirements. Every package must have an entry in a build lock, which lists those
   /// requirements.
+  ///
+  /// The build requirements are read from build lock files, so every package must be listed in such
+  /// a file.
   static BuildTaskGraph withBuildRequirements(List<PackageBuildPlan> requestedPlans) {
     List<PackageBuildPlan> plans = new ArrayList<>(requestedPlans);
     List<Set<Integer>> prerequisites = new ArrayList<>();

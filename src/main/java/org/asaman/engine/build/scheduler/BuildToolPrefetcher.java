@@ -6,14 +6,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.BuildToolSelector;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.source.fetch.SourcePackage;
 
-/// Downloads and extracts build tools while their package waits to be built. Errors are ignored,
-/// because the build repeats any missing step and reports the failure itself.
+/// Downloads and extracts a package's build tools while the package waits to be built. Errors are
+/// ignored, because the build later retries any failed step and reports the error itself.
 public final class BuildToolPrefetcher implements AutoCloseable {
   /// Runs downloads on platform threads. Virtual threads would have to wait behind the CPU-heavy
   /// virtual threads that read sdists.

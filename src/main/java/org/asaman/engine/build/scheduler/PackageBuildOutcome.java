@@ -99,8 +99,10 @@ public sealed interface PackageBuildOutcome {
 
   /// A package that could not be downloaded or built, or whose wheel was rejected.
   ///
-  /// @param project the package name; empty if unknown, as for a bare URL or path
-  /// @param load the result of the import test, if that test caused the failure
+  /// @param project the package name; empty if unknown, for example if the requirement is just a
+  ///   URL or path
+  /// @param load the result of loading (importing) the wheel as a test; present if that test caused
+  ///   the failure
   record Failed(
       String subject,
       Optional<ProjectName> project,

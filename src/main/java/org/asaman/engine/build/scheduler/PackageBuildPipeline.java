@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.asaman.engine.build.wheel.PackageSourcePreparer;
+import org.asaman.engine.build.wheel.SourceCodePreparer;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -36,7 +36,7 @@ public final class PackageBuildPipeline {
   private static final long SDIST_BYTES_PER_COST_UNIT = 256 << 10;
   private static final long COMPILER_MEMORY_BYTES = 900L << 20;
 
-  private final PackageSourcePreparer sourcePreparer;
+  private final SourceCodePreparer sourcePreparer;
   private final List<PackageBuildPlan> plans;
   private final Steps steps;
   private final ProgressListener listener;
@@ -57,13 +57,14 @@ public final class PackageBuildPipeline {
     /// [#execute], or false to skip it.
     boolean prepare(int task, SourcePackage source);
 
-    /// Builds the package, or resolves its entry for the build lock.
+    /// Does the main work for a package: either builds it, or computes its entry for asaman's lock
+    /// file.
     ///
-    /// Runs on a long-lived platform thread, because a subprocess is killed when its parent thread
-    /// ends.
+    /// Runs on a long-lived platform thread, because a subprocess is killed when the thread that
+    /// started it ends.
     ///
-    /// @param newestUploadTime supplies the upload time of the newest sdist in this run. Blocks
-    ///   until all sdists are downloaded
+    /// @param newestUploadTime the upload time of the newest sdist in this run. Calling `get()`
+    ///   blocks until all sdists are downloaded
     void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
         throws InterruptedException;
 
@@ -80,7 +81,7 @@ public final class PackageBuildPipeline {
   ///   it. Cycles are not allowed
   /// @param isRemote true if the builds run on other machines
   public PackageBuildPipeline(
-      PackageSourcePreparer sourcePreparer,
+      SourceCodePreparer sourcePreparer,
       List<PackageBuildPlan> plans,
       List<Set<Integer>> prerequisites,
       Steps steps,

@@ -97,7 +97,7 @@ final class TaskScheduler {
     }
   }
 
-  /// Blocks until a task can start and returns it, or returns -1 if no tasks remain.
+  /// Blocks until a task can start, and returns that task's index. Returns -1 if no tasks remain.
   private synchronized int takeNext() throws InterruptedException {
     while (unstartedCount > 0) {
       Optional<Integer> nextTask =

@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.loadtest.WheelLoadResult;
 
-/// The results of checking a newly built wheel, which includes comparing it with the wheel on the
-/// package index. Do not rename these fields: they are stored as JSON keys.
+/// The results of checking a newly built wheel. One check compares it with the published wheel on
+/// the package index.
 ///
-/// @param lacks the files that only the index's wheel contains; absent if the comparison was
-///   skipped
-/// @param lacksLibraries the shared libraries that only the index's wheel contains
+/// Do not rename these fields: they are stored as JSON keys.
+///
+/// @param lacks the published wheel's files that the new wheel lacks; absent if the wheels were not
+///   compared
+/// @param lacksLibraries the published wheel's shared libraries that the new wheel lacks
 /// @param copied the binaries that the build copied from the sdist instead of compiling them
-/// @param load the result of importing the new wheel in Python; absent if the wheel needs no such
-///   test
+/// @param load the result of importing the new wheel in Python; absent if no import test is needed
 public record WheelCheckResults(
     Optional<List<String>> lacks,
     List<String> lacksLibraries,

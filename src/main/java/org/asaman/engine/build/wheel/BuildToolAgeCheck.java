@@ -29,13 +29,13 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Checks that no locked build tool was uploaded after the `exclude-newer` date.
+/// Checks that no pinned build tool was uploaded after the `exclude-newer` date.
 ///
-/// Every build fails if a tool is newer than the date in the build lock. `asaman verify` also fails
-/// if a tool is newer than a fixed date in the project's settings.
-///
-/// Success must not depend on the current time or machine. Violating a relative date such as `7
-/// days`, or a date in this machine's pip or uv configuration, is therefore only a warning.
+/// What happens to a newer tool depends on the kind of date:
+/// - The date in the build lock file: every build fails.
+/// - A fixed date in the project's settings: `asaman verify` fails.
+/// - A relative date such as `7 days`, or a date in this machine's pip or uv configuration: asaman
+///   only warns, because a build's success must not depend on when or where it runs.
 public record BuildToolAgeCheck(
     BuildRequest request,
     TargetSystem system,
@@ -100,8 +100,9 @@ public record BuildToolAgeCheck(
   /// During `asaman verify`, throws if the build uses a conda package that is newer than the
   /// `exclude-newer` date.
   ///
-  /// Only warns about packages that all builds share, such as Python. `asaman sync` does not
-  /// downgrade those when the date changes, so running it would not clear the error.
+  /// Packages that all builds share, such as Python, cause a warning instead. The user could not
+  /// fix an error by running `asaman sync`, which does not downgrade shared packages when the date
+  /// changes.
   void checkCondaPackages(
       SourcePackage source, PinnedVersionsOrigin.Locked pins, PackageManagerBuildConfig installer) {
     Instant cutoff =
@@ -136,19 +137,22 @@ public record BuildToolAgeCheck(
     }
   }
 
-  /// Returns true if a build tool is part of the user's project, or is built from a source that the
-  /// project pins. The `exclude-newer` date does not apply to such a tool.
+  /// Returns true if the application itself determines a build tool's version, so `exclude-newer`
+  /// does not apply. There are two cases:
+  /// - The tool is part of the user's project.
+  /// - The tool is built from source, and the application depends on the same version.
   private static boolean isPinnedByApplication(Release tool, BuildLock lock) {
     LockedBuildRequirement pin = lock.requirement(tool);
     return pin.isFromProject() || (pin.isSourceOnly() && lock.releases().contains(tool));
   }
 
-  /// Returns the name of the build tool's file whose upload time is compared with the
-  /// `exclude-newer` date.
+  /// Chooses which of a build tool's files to check against the `exclude-newer` date, and returns
+  /// its name.
   ///
-  /// Returns empty if the release's earliest upload time should be compared instead. As in `asaman
-  /// lock`, this applies to wheels with an `exclude-newer-package` setting, and to sdists when
-  /// `build-deps = "source"`.
+  /// An empty result means "check the oldest file of the release". To match `asaman lock`, the
+  /// result is empty for:
+  /// - a wheel, if `exclude-newer-package` is set for the tool
+  /// - an sdist, if `build-deps = "source"` is set
   private static Optional<String> fileForUploadTime(
       Release release,
       BuildToolWheel tool,
@@ -175,11 +179,12 @@ public record BuildToolAgeCheck(
         : entry.installer().excludeNewer(tool).cutoff(now);
   }
 
-  /// Returns the `exclude-newer` setting that `asaman verify` enforces for locked build tools.
-  /// asaman's own setting overrides that of uv or pip. Other commands get `NONE`.
+  /// Returns the `exclude-newer` limit to enforce for locked build tools. asaman's own setting
+  /// takes precedence over that of uv or pip.
   ///
-  /// Also returns `NONE` if the user overrode the setting with `--exclude-newer` when locking.
-  /// Projects that use `asaman sync` cannot override it that way.
+  /// There is no limit (`NONE`) in two cases:
+  /// - The command is not `asaman verify`.
+  /// - The user locked with `--exclude-newer`, and the project does not use `asaman sync`.
   private DependencyCooldown configuredLimit(
       PinnedVersionsOrigin.Locked pins, ProjectConfig config, DependencyCooldown installerLimit) {
     if (!pins.pinFile().strict()
@@ -196,8 +201,8 @@ public record BuildToolAgeCheck(
         reason -> AsamanException.badFile(config.file(), reason, "correct exclude-newer"));
   }
 
-  /// Parses an `exclude-newer` value, which is a date or a duration. A date means the start of that
-  /// day, unlike in uv, which includes the whole day.
+  /// Parses an `exclude-newer` value, which is a date or a duration. asaman reads a date as the
+  /// start of that day, whereas uv reads it as the end.
   private static DependencyCooldown parseExcludeNewer(String text) {
     Optional<Duration> minAge = DependencyCooldown.parseDuration(text);
     return new DependencyCooldown(

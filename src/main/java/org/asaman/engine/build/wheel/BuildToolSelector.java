@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildToolWheelBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
@@ -40,7 +40,7 @@ public final class BuildToolSelector {
   private final SourceFetcher sourceFetcher;
   private final BuildToolDownloader downloader;
   private final LockedDistributionVerifier distributionVerifier;
-  private final BuildDependencyBuilder toolBuilder;
+  private final BuildToolWheelBuilder toolBuilder;
   private final BuildToolAgeCheck excludeNewerCheck;
 
   public BuildToolSelector(
@@ -49,7 +49,7 @@ public final class BuildToolSelector {
       SourceFetcher sourceFetcher,
       BuildToolDownloader downloader,
       LockedDistributionVerifier distributionVerifier,
-      BuildDependencyBuilder toolBuilder,
+      BuildToolWheelBuilder toolBuilder,
       BuildToolAgeCheck excludeNewerCheck) {
     this.system = system;
     this.settings = settings;
@@ -117,7 +117,7 @@ public final class BuildToolSelector {
       case PinnedVersionsOrigin.Project pins ->
           resolvingProvider(
               source,
-              new BuildDependencyBuilder.ResolveOptions(
+              new BuildToolWheelBuilder.ResolveOptions(
                   () -> List.of(pins.cutoff()), installer, onMissingWheel),
               wheelProvider);
       case PinnedVersionsOrigin.Recorded pins when pins.tools().isPresent() ->
@@ -131,7 +131,7 @@ public final class BuildToolSelector {
       case PinnedVersionsOrigin.Recorded _, PinnedVersionsOrigin.None _ ->
           resolvingProvider(
               source,
-              new BuildDependencyBuilder.ResolveOptions(
+              new BuildToolWheelBuilder.ResolveOptions(
                   cutoffCandidates(source, newestUploadTime), installer, onMissingWheel),
               wheelProvider);
     };
@@ -160,7 +160,7 @@ public final class BuildToolSelector {
             .orElseGet(() -> cutoffCandidates(source, Optional::empty));
     return resolvingProvider(
         source,
-        new BuildDependencyBuilder.ResolveOptions(cutoffs, plan.installer(), OnMissingWheel.BUILD),
+        new BuildToolWheelBuilder.ResolveOptions(cutoffs, plan.installer(), OnMissingWheel.BUILD),
         toolBuilder.withFallback(downloader));
   }
 
@@ -175,15 +175,15 @@ public final class BuildToolSelector {
             .toList();
     return resolvingProvider(
         source,
-        new BuildDependencyBuilder.ResolveOptions(
+        new BuildToolWheelBuilder.ResolveOptions(
             () -> cutoffs, PackageManagerBuildConfig.NONE, OnMissingWheel.FAIL),
         downloader);
   }
 
-  /// Returns a provider that installs exactly the given build tools, without checking that the
-  /// package index lists them.
+  /// Returns a provider that installs exactly the build tools in `pins`. The pins are trusted, so
+  /// the provider does not check them against the package index.
   ///
-  /// @param recipeFile the trusted file with build instructions that pins these tools
+  /// @param recipeFile a trusted file of build instructions. The pins come from this file
   public BuildRequirementProvider.Locked fromTrustedRecipe(
       Path recipeFile, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     return fromRecipe(
@@ -193,10 +193,10 @@ public final class BuildToolSelector {
         downloader);
   }
 
-  /// Returns a provider that installs exactly the build tools in `pins`. Because the pins are
-  /// untrusted, the provider rejects any wheel that is missing from the package index.
+  /// Returns a provider that installs exactly the build tools in `pins`. The pins are untrusted, so
+  /// the provider accepts only wheels that the package index lists.
   ///
-  /// @param recipe the third-party build instructions that the pins were read from
+  /// @param recipe a third party's file of build instructions. The pins come from this file
   public BuildRequirementProvider.Locked fromUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     PinnedBuildInputsFile pinFile =
@@ -224,14 +224,14 @@ public final class BuildToolSelector {
 
   private BuildRequirementProvider resolvingProvider(
       SourcePackage source,
-      BuildDependencyBuilder.ResolveOptions options,
+      BuildToolWheelBuilder.ResolveOptions options,
       BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Resolved(
         requirements -> toolBuilder.resolve(source, requirements, options), wheelProvider);
   }
 
-  /// Returns the downloader for a package's build tools. If the tools are pinned, it also checks
-  /// that the package index lists each pinned wheel.
+  /// Returns the downloader for a package's build tools. If the tools are pinned, the downloader
+  /// also checks that the package index lists each pinned wheel.
   public BuildToolWheelProvider wheelProviderFor(PackageBuildPlan plan) {
     return switch (plan.pins()) {
       case PinnedVersionsOrigin.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
@@ -275,9 +275,9 @@ public final class BuildToolSelector {
   /// Returns the `exclude-newer` dates to try, in order, when resolving a package's build tools.
   /// The dates are based on the sdist's upload time.
   ///
-  /// Some index mirrors report no upload times. In that case, first tries the upload time in the
-  /// application's lock file (such as `uv.lock`). Then tries today's date, because the mirror may
-  /// have only recent build tools.
+  /// If an index mirror reports no upload time, the time comes from the application's lock file
+  /// (such as `uv.lock`). Today's date is then added as a last resort, because the mirror may have
+  /// only recent build tools.
   private List<ExcludeNewerCutoff> defaultCutoffs(
       SourcePackage source, Optional<Instant> newestUploadTime) {
     Optional<Instant> uploadTime =

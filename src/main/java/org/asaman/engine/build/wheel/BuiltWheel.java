@@ -12,16 +12,17 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelNormalizationNote;
 
-/// A validated wheel in the cache, with the inputs of its build. Also used for an sdist built from
-/// a project folder.
+/// A validated wheel in the cache, with the inputs of its build. This record can also hold an sdist
+/// built from a project folder.
 ///
 /// @param rawDigest the digest of the wheel as the build backend wrote it
-/// @param toolWheel the wheel to install if another build requires this package. It includes
-///   auditwheel's changes only with `--hermetic`
+/// @param toolWheel the wheel to install when another build needs this package as a build tool.
+///   With `--hermetic`, this is the wheel after auditwheel ran. Otherwise it is the wheel before
+///   that step
 /// @param prebuiltBinaries the native files that the build copied unchanged from the sdist
 /// @param changes what asaman changed to make the wheel reproducible
-/// @param action the sandboxed command that built the wheel. For a pure Python wheel, its cache key
-///   omits the system's compilers
+/// @param action the sandboxed command that built the wheel. If the wheel is pure Python, the
+///   command's cache key omits the system's compiler versions
 /// @param cached true if neither the build backend nor auditwheel had to run
 /// @param startNanos the value of `System.nanoTime()` when the build started
 public record BuiltWheel(

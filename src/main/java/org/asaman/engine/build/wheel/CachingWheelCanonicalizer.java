@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistFileListing;
@@ -25,7 +25,7 @@ import org.asaman.formats.wheel.WheelNormalizationNote;
 
 /// Validates the wheels that backends build and rewrites them in canonical, reproducible form.
 /// Results are cached, so each wheel is processed only once.
-public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
+public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
 
   /// A validated wheel, rewritten in reproducible form. Do not rename these fields: they are the
   /// JSON keys in the cache.

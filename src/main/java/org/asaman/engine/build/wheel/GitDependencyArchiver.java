@@ -8,7 +8,7 @@ import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
@@ -40,17 +40,18 @@ import org.asaman.formats.requirements.Version;
 /// Packs the pinned commit of a git dependency into an archive. The rest of asaman then treats that
 /// archive as the dependency's sdist.
 public record GitDependencyArchiver(
-    CacheStore store,
+    DiskCacheStore store,
     SourceFetcher sourceFetcher,
     Map<String, String> environment,
     Optional<String> offlineSource,
     TargetSystem system,
     BuildToolSelector toolSelector,
     BuildFrontend frontend) {
-  /// The maximum number of git tags to hide when trying to reproduce a package's locked version.
+  /// The maximum number of recent git tags that asaman hides from a build.
   ///
-  /// setuptools-scm computes the version from git tags. If a tag was pushed after the lock file was
-  /// written, the same commit can get a different version.
+  /// setuptools-scm computes a package's version from git tags. A tag that was pushed after locking
+  /// can therefore change the version of the same commit. Hiding that tag restores the locked
+  /// version.
   private static final int MAX_LATER_TAGS = 2;
 
   /// The cache entry for an archived commit. Do not rename these fields: they are the JSON keys in
@@ -61,8 +62,8 @@ public record GitDependencyArchiver(
 
   /// Packs a git dependency's commit into a source archive, or reuses the cached archive.
   ///
-  /// @param cachePolicy whether to reuse the package's cached version number. A new git tag can
-  ///   change the version number of the same commit
+  /// @param cachePolicy whether the package's version number may come from the cache. A version
+  ///   number can be derived from git tags, so a new tag can make the cached number stale
   SourcePackage fetch(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -118,11 +119,13 @@ public record GitDependencyArchiver(
         "commit 1", target.source().commit(), target.source().subdirectory(), version.toString());
   }
 
-  /// Throws if a git dependency's actual version differs from `lockedVersion`. This matters because
-  /// asaman chooses settings and patches by version.
+  /// Checks that a git dependency really has the locked version, and throws otherwise. The version
+  /// matters because it determines which settings and patches asaman applies.
   ///
-  /// A git tag added after locking can change the version. A difference is therefore allowed if
-  /// hiding the newest tags restores `lockedVersion`, and the same settings apply to both versions.
+  /// There is one exception, because a git tag added after locking can change a commit's version.
+  /// Another version is accepted if both conditions hold:
+  /// - Without its newest tags, the repository yields the locked version.
+  /// - The same settings apply to both versions.
   private void requireLockedVersion(
       Version lockedVersion,
       SdistFetchRequest.FromRequirement request,
@@ -147,8 +150,9 @@ public record GitDependencyArchiver(
         .equals(config.forPackage(target.project(), lockedVersion).lockLines())) {
       for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
         int count = hiddenTags;
-        // Check whether hiding the newest `count` git tags restores the locked version. Some build
-        // backends fail without a tag, so a build error just counts as a mismatch.
+        // A git tag added after locking may have changed the package's version. Hide the newest
+        // `count` tags, and check whether the version now equals `lockedVersion`. Treat a build
+        // error as a mismatch, because some build backends fail if no tag is left.
         if (ValueOrProblem.capture(
                 request.subject(),
                 _ -> {},
@@ -167,11 +171,12 @@ public record GitDependencyArchiver(
             target.project().value()));
   }
 
-  /// Looks up a git dependency's source archive in the cache, using the hash in the build lock.
-  ///
-  /// Use this only for offline builds from a bundle, where the commit cannot be fetched. The
-  /// archive is not checked against the commit, so a tampered build lock could select any cached
+  /// Looks up a git dependency's source archive in the cache, using the hash in the build lock
   /// file.
+  ///
+  /// This method does not verify that the archive matches the commit, so a tampered lock file could
+  /// select any cached file. Use it only for offline builds (`--bundle`), which cannot fetch the
+  /// commit.
   private ArchivedCommit readFromBundle(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -189,8 +194,8 @@ public record GitDependencyArchiver(
   /// Returns the package version of a git dependency. If `pyproject.toml` has no static version,
   /// builds a wheel to find out.
   ///
-  /// @param hiddenTagCount how many of the newest git tags to hide from tools such as
-  ///   setuptools-scm
+  /// @param hiddenTagCount how many of the newest git tags to hide from the build. Tools such as
+  ///   setuptools-scm then compute the version as if those tags did not exist
   private Version determineVersion(
       SdistFetchRequest.FromRequirement request,
       RequirementTarget.Git target,

@@ -83,9 +83,9 @@ public final class LockedBuildTools {
   static ResolvedBuildRequirements forProject(
       SourcePackage source, BuildLock lock, PinnedBuildInputsFile pinFile, TargetSystem system) {
     LockedPackage entry = lock.projectEntry();
-    // `entry.requires()` combines the requirements of two builds: folder to sdist, and sdist to
-    // wheel. The first build knows only its own requirements, so it checks that they are a subset.
-    // The second build checks for an exact match.
+    // `entry.requires()` lists the locked requirements for building both the sdist and the wheel.
+    // The sdist build knows only its own requirements, so it just checks that they are in that
+    // list. The wheel build knows both sets, so it checks that together they equal the list.
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.buildRequirements())
         || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
@@ -109,8 +109,8 @@ public final class LockedBuildTools {
         .toList();
   }
 
-  /// Returns every build requirement that a local project's build lock may contain. This covers
-  /// building both the project's sdist and its wheel, so a single build may need fewer.
+  /// Returns every build requirement that is allowed in a local project's build lock file. The list
+  /// combines the requirements for building the sdist with those for building the wheel.
   static List<String> allowedProjectRequirements(
       SourcePackage source, PackageManagerBuildConfig installer) {
     return Stream.of(

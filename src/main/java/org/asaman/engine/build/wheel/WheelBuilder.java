@@ -30,7 +30,7 @@ import org.asaman.formats.wheel.WheelName;
 /// then validates the wheel, rewrites it in reproducible form and runs auditwheel if needed.
 public record WheelBuilder(
     SharedBuildResources resources,
-    PackageSourcePreparer sourcePreparer,
+    SourceCodePreparer sourcePreparer,
     BuildToolSelector toolSelector,
     BuildFrontend frontend,
     BuildLogReporter logs,
@@ -118,9 +118,9 @@ public record WheelBuilder(
   ///
   /// @param wheel the final wheel for the user
   /// @param toolWheel the wheel to install when another build needs this package as a build tool
-  /// @param canonicalForm the result of validating the wheel and repacking it reproducibly. This is
-  ///   taken from auditwheel's output if `HermeticBuildRules.bundlesExtraFiles()` is true, and
-  ///   otherwise from the build backend's output
+  /// @param canonicalForm the wheel after validation and reproducible repacking. It includes
+  ///   auditwheel's changes only in builds where the auditwheel step also bundles license files
+  ///   (`HermeticBuildRules.bundlesExtraFiles()`)
   public record ProcessedWheel(
       BuildBackendResponse.Built wheel,
       BuildBackendResponse.Built toolWheel,
@@ -176,7 +176,8 @@ public record WheelBuilder(
 
   /// Throws if a wheel's platform tag or compiled code does not match the target platform.
   ///
-  /// @param canonicalForm tells which binaries were copied from the sdist rather than compiled
+  /// @param canonicalForm the result of canonicalizing the wheel. Only its list of binaries that
+  ///   came prebuilt in the sdist is used
   private void requireTargetPlatform(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
@@ -194,7 +195,8 @@ public record WheelBuilder(
   }
 
   public BuildRecord createRecord(BuiltWheel wheel) {
-    // Last step of a build: record its inputs. Callers skip this step when building a build tool.
+    // The last step is to record the inputs that the wheel was built from. Callers skip this step
+    // for a wheel that only serves as a build tool.
     return recordFactory.create(wheel);
   }
 
@@ -204,8 +206,8 @@ public record WheelBuilder(
       SourcePackage source,
       BuildFrontend.Attempt attempt,
       CachingWheelCanonicalizer.CanonicalForm canonicalForm) {
-    // Skip the warning about -march=native if the flag is harmless. asaman's pinned GCC and Rust
-    // compile for the same CPU on every machine, but Clang does not.
+    // -march=native needs no warning if the target CPU is fixed. asaman configures its own GCC and
+    //   Rust compilers to target the same CPU on every machine. It does not do that for Clang.
     boolean hasFixedTargetCpu =
         system.rules().configuresCompilers()
             && source.pins().packages().stream()

@@ -16,8 +16,8 @@ import org.asaman.formats.wheel.WheelBuildTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
-/// Selects one of a release's wheels, as pip does. The wheel whose compatibility tag the
-/// interpreter prefers wins. In a tie, the highest build number wins.
+/// Selects one of a release's wheels, as pip does. Wheels are ranked by their compatibility tags,
+/// in the interpreter's order of preference. In a tie, the highest build number wins.
 public final class BestWheelSelector {
   /// The sort key for a wheel without a build number. It is lower than any valid build number.
   private static final WheelBuildTag NO_BUILD_TAG = new WheelBuildTag(BigInteger.ONE.negate(), "");

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.IndexConfiguration;
@@ -50,7 +50,7 @@ public final class BuildRequirementResolver {
     ///
     /// @param fatal true if retrying with a later `--exclude-newer` date is pointless, for example
     ///   because the index is unreachable
-    record Failed(UvError error, boolean fatal) implements Resolution {}
+    record Failed(UvCommandFailure error, boolean fatal) implements Resolution {}
 
     record Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects)
         implements Resolution {
@@ -91,7 +91,7 @@ public final class BuildRequirementResolver {
       BuildToolConstraints constraints) {}
 
   private final UvRunner uv;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PackageIndexClient index;
   private final GreedyRequirementResolver greedyResolver;
   private final PythonInterpreter interpreter;
@@ -158,7 +158,7 @@ public final class BuildRequirementResolver {
               Optional.of(cutoff),
               undatedProjects);
         }
-        case Resolution.Failed(UvError error, boolean fatal) -> {
+        case Resolution.Failed(UvCommandFailure error, boolean fatal) -> {
           if (i == 0 && !fatal) {
             dateProvider.all().stream().skip(1).forEach(cutoffs::add);
             cutoffs.addAll(
@@ -275,10 +275,11 @@ public final class BuildRequirementResolver {
     return lines;
   }
 
-  /// Returns the cache key of a resolution.
+  /// Returns the cache key for the result of resolving build requirements.
   ///
-  /// Without upload times, `--exclude-newer` cannot hide new releases, so the result may change
-  /// over time. The key then includes today's date, which makes the entry expire at midnight UTC.
+  /// If the index lists no upload times for a resolved project, `--exclude-newer` cannot hide new
+  /// releases, so the result may change over time. The key then includes today's date, so that the
+  /// cached result expires at midnight UTC.
   private Digest cacheKey(String fingerprint, boolean hasUploadTimes) {
     return Digest.ofUtf8(
         hasUploadTimes
@@ -349,7 +350,7 @@ public final class BuildRequirementResolver {
           best = older;
           queue = new ArrayDeque<>(older.pins());
         }
-        case Resolution.Failed(UvError error, boolean fatal) -> {
+        case Resolution.Failed(UvCommandFailure error, boolean fatal) -> {
           if (fatal) {
             throw error.toException(pin.release().displayName());
           }
@@ -388,7 +389,7 @@ public final class BuildRequirementResolver {
         return new Resolution.Resolved(
             pinLines.map(line -> parsePin(line, builtWheels)).toList(), undatedProjects);
       }
-      UvError error = UvError.of(result);
+      UvCommandFailure error = UvCommandFailure.of(result);
       if (error.isFatal() || !undatedProjects.addAll(error.findUndatedProjects(index))) {
         return new Resolution.Failed(error, error.isFatal());
       }

@@ -79,9 +79,9 @@ public record BuildToolConstraints(
   /// Returns later `--exclude-newer` dates to try if the build tools cannot be resolved with
   /// `firstCutoff`.
   ///
-  /// For example, the user's uv or pip settings may require `setuptools>=70`, while `firstCutoff`
-  /// is in 2020. The list then has a date two days after the release of setuptools 70, since a
-  /// release's files may be uploaded late. The last date to try is today.
+  /// For example, the user's uv or pip settings may require `setuptools>=70`, which did not exist
+  /// at a cutoff in 2020. The dates to try are then two days after the release of setuptools 70,
+  /// and finally today. The two days allow for files of that release that were uploaded late.
   List<ExcludeNewerCutoff> retryCutoffsForInstallerConfig(
       ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     List<Requirement> requirements =
@@ -94,10 +94,11 @@ public record BuildToolConstraints(
         : laterCutoffsFor(requirements, firstCutoff, index, now);
   }
 
-  /// Returns later `--exclude-newer` dates to try if resolving with `firstCutoff` fails. A build
-  /// requirement that the user added in asaman's settings may have been released after that cutoff.
+  /// Returns newer `--exclude-newer` dates to try if resolving with `firstCutoff` fails. The user
+  /// may have added a build requirement in asaman's settings that was released after `firstCutoff`.
   ///
-  /// Try these dates last, so that builds that already resolve keep their tool versions.
+  /// Callers must try all other dates first. That way, a build that resolves with one of the other
+  /// dates keeps its tool versions.
   List<ExcludeNewerCutoff> retryCutoffsForAsamanConfig(
       ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     return asamanConfigRequirements.isEmpty()

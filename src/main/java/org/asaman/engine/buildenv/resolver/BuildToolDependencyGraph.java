@@ -30,8 +30,8 @@ public final class BuildToolDependencyGraph {
   private final List<Requirement> unsatisfied = new ArrayList<>();
   private final List<MarkerEvaluation> evaluations = new ArrayList<>();
 
-  /// A requirement and the extras that were enabled when it was encountered. Both are saved so that
-  /// its environment marker can be evaluated again for another Python version.
+  /// A requirement, and the extras with which its environment marker was evaluated. They are saved
+  /// so that the evaluation can be repeated for another Python version.
   private record MarkerEvaluation(Requirement requirement, Set<String> extras) {
     /// Evaluates the requirement's environment marker with the given values. Returns false if the
     /// marker contains an invalid comparison.
@@ -84,10 +84,10 @@ public final class BuildToolDependencyGraph {
     }
   }
 
-  /// Marks the pinned tool for each requirement as needed, along with the tool's dependencies. A
-  /// requirement without a matching pinned tool is ignored.
+  /// Adds the pinned tools that match these requirements, and their dependencies, to
+  /// [#reachableTools]. The requirements are optional: one that matches no pinned tool is ignored.
   ///
-  /// @return true if any tool was newly marked
+  /// @return true if at least one new tool was added
   public boolean addOptional(List<Requirement> requirements) {
     int previousSize = reachable.size();
     addRequired(

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
@@ -21,7 +21,7 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 /// The cache records which wheel was selected for a requirement, so later runs need not query the
 /// index.
 public final class BuildToolDownloader implements BuildToolWheelProvider {
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PackageIndexClient index;
   private final PythonInterpreter interpreter;
   private final BestWheelSelector wheelSelector;
@@ -30,13 +30,13 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
       new ComputeOnceMap<>();
 
   public BuildToolDownloader(
-      CacheStore store, PackageIndexClient index, PythonInterpreter interpreter) {
+      DiskCacheStore store, PackageIndexClient index, PythonInterpreter interpreter) {
     this(
         store, index, interpreter, new BestWheelSelector(interpreter::tags), _ -> Optional.empty());
   }
 
   private BuildToolDownloader(
-      CacheStore store,
+      DiskCacheStore store,
       PackageIndexClient index,
       PythonInterpreter interpreter,
       BestWheelSelector wheelSelector,
@@ -144,10 +144,10 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     return files;
   }
 
-  /// Downloads a build tool's file, and verifies every hash that `file` lists.
+  /// Downloads a build tool's file, and checks it against all of `file.hashes()`. A file that was
+  /// found on the package index must also match one of `pin.hashes()`.
   ///
-  /// @param fromLock true if the build lock lists the file. False if the file was found on the
-  ///   index, in which case it must also match one of `pin.hashes()`
+  /// @param fromLock true if the file was found in the build lock rather than on the package index
   private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
     return fromLock
         ? index.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))

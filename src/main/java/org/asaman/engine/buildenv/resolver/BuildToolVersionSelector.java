@@ -21,7 +21,8 @@ import org.asaman.formats.wheel.WheelName;
 /// Predicts which release of a build tool, such as setuptools, uv would select. This lets
 /// [GreedyRequirementResolver] avoid starting uv.
 final class BuildToolVersionSelector {
-  /// A selected release, and its only wheel that the interpreter can install.
+  /// A selected release and the wheel to install. The release has exactly one wheel that is
+  /// compatible with the interpreter.
   record Candidate(PinnedBuildRequirement pin, DistributionFile wheel) {}
 
   private static final Pattern SUPPORTED_FILE_PATTERN = Pattern.compile(".*\\.(whl|tar\\.gz|zip)");

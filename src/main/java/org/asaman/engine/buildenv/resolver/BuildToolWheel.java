@@ -21,8 +21,8 @@ public record BuildToolWheel(
     INDEX,
     /// asaman built the wheel from the tool's sdist.
     SOURCE,
-    /// The wheel was downloaded to break a dependency cycle. When tools need each other to be built
-    /// from source, one of them must start from a published wheel.
+    /// The wheel was downloaded to break a dependency cycle. If building tool A requires tool B and
+    /// vice versa, one of them must first be installed from a published wheel.
     SEED,
     /// The wheel was downloaded because `--allow-binary` names this tool. The other build tools are
     /// built from source.

@@ -122,8 +122,8 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
   /// Returns this cutoff, moved earlier if the cooldown (minimum release age) requires it. A
   /// user-specified cutoff is never moved.
   public ExcludeNewerCutoff applyCooldown(DependencyCooldown cooldown, Instant now) {
-    // When building a git commit, count the cooldown back from the commit time. Counting from today
-    // would let a later rebuild select newer build tools.
+    // When building a git commit, subtract the minimum release age from the commit time.
+    // Subtracting it from today's date would let a later rebuild select newer build tools.
     Instant cutoff = cooldown.cutoff(reason == Reason.COMMIT ? instant : today(now).instant);
     if (reason == Reason.ASKED || !cutoff.isBefore(instant)) {
       return this;

@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
@@ -40,7 +40,7 @@ final class GreedyRequirementResolver {
   private static final int MAX_TOOLS = 64;
 
   private final PackageIndexClient index;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PythonInterpreter interpreter;
   private final BestWheelSelector wheelSelector;
   private final ComputeOnceMap<ProjectName, BuildToolVersionSelector> versionSelectors =
@@ -49,7 +49,7 @@ final class GreedyRequirementResolver {
       new ComputeOnceMap<>();
 
   GreedyRequirementResolver(
-      PackageIndexClient index, CacheStore store, PythonInterpreter interpreter) {
+      PackageIndexClient index, DiskCacheStore store, PythonInterpreter interpreter) {
     this.index = index;
     this.store = store;
     this.interpreter = interpreter;

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.sdist.SdistFileListing;
@@ -28,7 +28,7 @@ import org.asaman.formats.requirements.Version;
 
 /// Finds the dates of releases. If the index has no upload times, a date is estimated from the
 /// timestamps inside the release's archives.
-public record ReleaseDateFinder(CacheStore store, PackageIndexClient index) {
+public record ReleaseDateFinder(DiskCacheStore store, PackageIndexClient index) {
   /// The start of 2007 in epoch seconds. Earlier timestamps are ignored, because tools write
   /// placeholder dates in 1970, 1980 and 2006.
   private static final long MIN_PLAUSIBLE_TIMESTAMP = 1167609600L;

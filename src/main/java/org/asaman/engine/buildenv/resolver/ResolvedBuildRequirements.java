@@ -71,7 +71,8 @@ public record ResolvedBuildRequirements(
         .toList();
   }
 
-  /// Returns a warning if some tools lack upload times, and so may be newer than the cutoff date.
+  /// Returns a warning if the package index has no upload time for some build tools. Those tools
+  /// may be newer than the `exclude-newer` date.
   public Optional<String> missingUploadTimeWarning() {
     List<String> undatedReleases =
         pins.stream()

@@ -55,10 +55,10 @@ record UvEnvironmentVariables(
     return variables;
   }
 
-  /// Returns variables that make uv use asaman's local proxy server as its only index.
+  /// Returns environment variables that make uv use asaman's local proxy server as its only index.
   ///
-  /// uv's cache is temporary, because the proxy has a new URL each time. uv's timeout is long,
-  /// because the proxy does its own timeouts and retries.
+  /// uv gets a temporary cache: the proxy has a new URL each time, so cached responses could not be
+  /// reused. uv also gets a long timeout, because the proxy handles timeouts and retries itself.
   SortedMap<String, String> forIndexProxy(IndexUrl proxyUrl, Path home) {
     SortedMap<String, String> variables = forResolve(home, home.resolve("cache"));
     variables.remove("UV_INDEX");

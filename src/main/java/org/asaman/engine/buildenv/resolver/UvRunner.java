@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -38,7 +38,7 @@ import org.asaman.formats.problem.Problem;
 public record UvRunner(
     Path binary,
     String version,
-    CacheStore store,
+    DiskCacheStore store,
     Supplier<IndexConfiguration> indexes,
     Map<String, String> environment) {
   private static final Pattern AUTH_ERROR_PATTERN =
@@ -49,7 +49,7 @@ public record UvRunner(
   /// already cached.
   public static UvRunner of(
       Path binary,
-      CacheStore store,
+      DiskCacheStore store,
       Supplier<IndexConfiguration> indexes,
       Map<String, String> environment) {
     ChildProcess process =
@@ -81,10 +81,10 @@ public record UvRunner(
   /// could read them.
   ///
   /// In two cases, uv downloads through asaman's local proxy:
-  /// - The index settings need more than a list of URLs. For example, uv cannot assign a transitive
-  ///   dependency to a specific index.
-  /// - The user has run `uv auth login`, or authentication has failed. The proxy then handles HTTP
-  ///   401 and 403 in the same way as the rest of asaman.
+  /// - The index settings cannot be passed to uv as a list of URLs. For example, they may require a
+  ///   transitive dependency to come from a specific index.
+  /// - The user has run `uv auth login`, or a first attempt without the proxy failed to
+  ///   authenticate. The proxy handles HTTP 401 and 403 in the same way as the rest of asaman.
   ChildProcess.ProcessResult compile(
       PackageIndexClient index,
       PythonLdLibraryPath libraryPath,

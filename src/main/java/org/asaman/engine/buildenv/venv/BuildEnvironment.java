@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.DirectoryLister;
@@ -41,7 +41,7 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
   ///
   /// Skips uv's bookkeeping files, which are not reproducible. Also skips `__pycache__`, because
   /// bytecode is compiled in a later step.
-  static BuildEnvironment snapshot(Path folder, CacheStore store) throws IOException {
+  static BuildEnvironment snapshot(Path folder, DiskCacheStore store) throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (Path file : DirectoryLister.walk(folder)) {
       String path = PortablePath.relativize(folder, file);
@@ -59,7 +59,7 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
 
   /// Sorts the entries by path, and stores the resulting file list in the cache. If several entries
   /// have the same path, the last one wins.
-  static BuildEnvironment of(List<Entry> entries, CacheStore store) {
+  static BuildEnvironment of(List<Entry> entries, DiskCacheStore store) {
     SortedMap<String, Entry> byPath = new TreeMap<>();
     entries.forEach(entry -> byPath.put(entry.path(), entry));
     List<Entry> sorted = List.copyOf(byPath.values());
@@ -74,7 +74,7 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
 
   /// Loads the list of a virtual environment's files from the cache. The files themselves may be
   /// missing from the cache.
-  static BuildEnvironment read(Digest digest, CacheStore store) {
+  static BuildEnvironment read(Digest digest, DiskCacheStore store) {
     String listing = store.readText(digest);
     List<String> fields = List.of(listing.split("\0", -1));
     List<Entry> entries = new ArrayList<>();

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 public final class BuildEnvironmentFactory {
 
   private final UvRunner uv;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PythonInterpreter interpreter;
   private final ComputeOnceMap<Digest, BuildEnvironment> environments = new ComputeOnceMap<>();
   private final BuildToolInstaller installer;
@@ -60,9 +60,9 @@ public final class BuildEnvironmentFactory {
     return new PreparedEnvironment(directoryDigest, environment, wheels);
   }
 
-  /// Creates a virtual environment with these wheels on disk, ahead of the build that needs it.
-  /// Does nothing if the environment's file list is already cached, even if its files are not on
-  /// disk.
+  /// Creates a virtual environment with these wheels ahead of the build, but only if the
+  /// environment is new. "New" means that the cache has no file list for it. Whether its files
+  /// exist on disk is not checked.
   public void materializeIfNew(String packageLabel, List<BuildToolWheel> wheels) {
     if (store.findDigest(cacheKey(wheels)).isEmpty()) {
       var _ = materialize(packageLabel, prepare(packageLabel, wheels).environment(), wheels);
@@ -71,9 +71,8 @@ public final class BuildEnvironmentFactory {
 
   /// Returns the virtual environment as an input directory for a build. Its files are written to
   /// disk only when needed.
-  public LazilyCachedInputDirectory asActionInput(
-      String packageLabel, PreparedEnvironment prepared) {
-    return new LazilyCachedInputDirectory() {
+  public LazyBuildInputDirectory asActionInput(String packageLabel, PreparedEnvironment prepared) {
+    return new LazyBuildInputDirectory() {
       @Override
       public Digest directory() {
         return prepared.directoryDigest();
@@ -96,7 +95,7 @@ public final class BuildEnvironmentFactory {
     };
   }
 
-  LazilyCachedInputDirectory.OnDisk materialize(
+  LazyBuildInputDirectory.OnDisk materialize(
       String packageLabel, BuildEnvironment environment, List<BuildToolWheel> wheels) {
     try (VenvFileReader reader = openReader(packageLabel, wheels)) {
       return venvWriter.materialize(environment, reader);

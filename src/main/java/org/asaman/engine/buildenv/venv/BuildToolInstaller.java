@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.UvError;
+import org.asaman.engine.buildenv.resolver.UvCommandFailure;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.files.ExtractionDirectory;
@@ -36,7 +36,7 @@ final class BuildToolInstaller {
   static final ArchiveLimits WHEEL_LIMITS = new ArchiveLimits(8L << 30, 100_000, 100);
 
   private final UvRunner uv;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PythonInterpreter interpreter;
   private final ComputeOnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> entriesCache =
       new ComputeOnceMap<>();
@@ -65,11 +65,11 @@ final class BuildToolInstaller {
         : BuildEnvironment.of(entries, store);
   }
 
-  /// Returns true if the paths of the files to install conflict. For example, `a` conflicts with
-  /// `a/b` and with `A`.
+  /// Returns true if two of the files to install have conflicting paths. For example, `a` conflicts
+  /// with `a/b` and with `A`.
   ///
-  /// Only a real installation with uv shows the result of such a conflict. A simulated one could
-  /// also list a file `a/b` below a symlink `a`.
+  /// The caller must then run uv instead of simulating the installation. The simulation cannot
+  /// predict how uv handles the conflict, and could place a file `a/b` below a symlink `a`.
   private static boolean hasPathConflict(List<BuildEnvironment.Entry> entries) {
     Map<String, String> pathsByLowerCase = new HashMap<>();
     Set<String> folders = new HashSet<>();
@@ -110,7 +110,7 @@ final class BuildToolInstaller {
     }
   }
 
-  static AsamanException writeError(CacheStore store, IOException e) {
+  static AsamanException writeError(DiskCacheStore store, IOException e) {
     return AsamanException.badFile(
         store.root(),
         "cannot create a build environment there",
@@ -182,7 +182,7 @@ final class BuildToolInstaller {
           uv.install(
               programRunner, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {
-        throw UvError.of(result)
+        throw UvCommandFailure.of(result)
             .withoutText(programRunner.toGuestPath(wheelFolder.path()) + "/")
             .toException(packageLabel);
       }

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
@@ -30,12 +30,12 @@ final class PythonBytecodeCache {
               + "|(_distutils/)?command/(bdist_(dumb|msi|wininst)|config|register|upload))"
               + "|/(setuptools|pkg_resources)/_vendor/typing_extensions|/wheel/cli/[a-z]");
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PythonInterpreter interpreter;
   private final PythonBytecodeCompiler compiler;
   private final Map<Digest, Path> pycBySourceDigest = new ConcurrentHashMap<>();
 
-  PythonBytecodeCache(CacheStore store, PythonInterpreter interpreter) {
+  PythonBytecodeCache(DiskCacheStore store, PythonInterpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
     this.compiler = new PythonBytecodeCompiler(interpreter);
@@ -43,7 +43,8 @@ final class PythonBytecodeCache {
 
   /// Adds `.pyc` files to the virtual environment in `folder`. If an identical module was compiled
   /// earlier, hard-links its `.pyc` file instead of compiling again.
-  void writeBytecode(BuildEnvironment environment, AppendOnlyDirectory folder) throws IOException {
+  void writeBytecode(BuildEnvironment environment, CachingSubfolderCreator folder)
+      throws IOException {
     List<BuildEnvironment.Entry.File> uncompiledModules = new ArrayList<>();
     for (BuildEnvironment.Entry.File module : modulesToCompile(environment)) {
       Path cachedPyc = pycBySourceDigest.get(module.content());
@@ -98,7 +99,7 @@ final class PythonBytecodeCache {
 
   /// Compiles the modules to `.pyc` files in `folder`. Skips modules that this Python version
   /// cannot compile, such as Python 2 code.
-  private void compile(AppendOnlyDirectory folder, List<BuildEnvironment.Entry.File> modules)
+  private void compile(CachingSubfolderCreator folder, List<BuildEnvironment.Entry.File> modules)
       throws IOException {
     try (ScratchFolder outputFolder = store.createScratchFolder("bytecode")) {
       boolean succeeded =

@@ -30,8 +30,8 @@ final class PythonBytecodeCompiler {
     this.workers = new Lazy<>(() -> new WorkerProcessPool(compilerProcess("")));
   }
 
-  /// Compiles the first module to `outputFolder/0`, the second to `outputFolder/1`, and so on. An
-  /// invalid module produces no file.
+  /// Compiles Python modules to bytecode. Each output file is named after its module's position in
+  /// the list: `0`, `1`, and so on. An invalid module produces no file.
   ///
   /// @return false if the Python process failed, in which case output files may be incomplete
   boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.commons.io.function.IOPredicate;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
@@ -26,7 +26,7 @@ import org.asaman.formats.digest.Digest;
 final class VenvFileReader implements AutoCloseable {
   private record OpenWheel(ZipArchive archive, Map<String, ZipMember> membersByName) {}
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final String sitePackages;
   private final List<BuildToolWheel> wheels;
   private final Runnable restoreGeneratedFiles;
@@ -37,7 +37,7 @@ final class VenvFileReader implements AutoCloseable {
   /// @param restoreGeneratedFiles is called if a generated file, such as a console script, is
   ///   missing from the cache. It must recreate the file
   VenvFileReader(
-      CacheStore store,
+      DiskCacheStore store,
       String sitePackages,
       List<BuildToolWheel> wheels,
       Runnable restoreGeneratedFiles) {

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.ExtractedDirectoryCache;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.files.FilePermissions;
@@ -31,31 +31,31 @@ final class VenvWriter {
   /// Limits the number of mounts, because the sandbox's command line has a maximum length.
   private static final int MAX_MOUNTS = 32;
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PythonInterpreter interpreter;
   private final PythonBytecodeCache bytecodeCache;
-  private final ComputeOnceMap<Digest, LazilyCachedInputDirectory.OnDisk> environments =
+  private final ComputeOnceMap<Digest, LazyBuildInputDirectory.OnDisk> environments =
       new ComputeOnceMap<>();
   private final ComputeOnceMap<String, Path> folders = new ComputeOnceMap<>();
 
-  /// Remembers where each file was written, so that later virtual environments can hard-link to it.
+  /// Maps each file that was written to the cache folder that holds it. Later virtual environments
+  /// hard-link to that file instead of writing it again.
   ///
-  /// A file is reused only at the same relative path. Two files within one environment are
-  /// therefore never linked to each other.
+  /// The key includes the file's relative path, so two identical files in the same environment are
+  /// never linked to each other.
   private final Map<BuildEnvironment.Entry, Path> folderByEntry = new ConcurrentHashMap<>();
 
-  VenvWriter(CacheStore store, PythonInterpreter interpreter) {
+  VenvWriter(DiskCacheStore store, PythonInterpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
     this.bytecodeCache = new PythonBytecodeCache(store, interpreter);
   }
 
-  LazilyCachedInputDirectory.OnDisk materialize(
-      BuildEnvironment environment, VenvFileReader reader) {
+  LazyBuildInputDirectory.OnDisk materialize(BuildEnvironment environment, VenvFileReader reader) {
     return environments.get(environment.digest(), () -> splitIntoMounts(environment, reader));
   }
 
-  private LazilyCachedInputDirectory.OnDisk splitIntoMounts(
+  private LazyBuildInputDirectory.OnDisk splitIntoMounts(
       BuildEnvironment environment, VenvFileReader reader) {
     SortedMap<String, Path> mounts = new TreeMap<>();
     List<BuildEnvironment.Entry> unmountedEntries = new ArrayList<>();
@@ -74,7 +74,7 @@ final class VenvWriter {
                     .resolve(path));
           }
         });
-    return new LazilyCachedInputDirectory.OnDisk(
+    return new LazyBuildInputDirectory.OnDisk(
         findOrWriteFolder(BuildEnvironment.ofSubset(unmountedEntries), mounts.keySet(), reader),
         mounts);
   }
@@ -89,15 +89,15 @@ final class VenvWriter {
         : "";
   }
 
-  /// Writes the given files of a virtual environment to a cache folder, or reuses an existing
-  /// folder.
+  /// Returns a cached folder with the given files of a virtual environment, and writes the folder
+  /// if it is missing.
   ///
-  /// The folder also holds compiled `.pyc` files. The cache key includes the container image, so
-  /// that a build never runs bytecode compiled in another image.
+  /// The folder also holds compiled `.pyc` files. Each container image gets its own folder, so that
+  /// a build never runs bytecode compiled in another image.
   private Path findOrWriteFolder(
       BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
-    // The string "checked tools 1" acts as a version number for the cache key. Older asaman
-    // versions cached folders without a checksum, and those folders must not be reused.
+    // "checked tools 1" is the version of the cache format. Including it in the key prevents
+    // reusing folders from older asaman versions, which saved no checksums.
     String key =
         Digest.ofUtf8(
                 String.join(
@@ -120,11 +120,11 @@ final class VenvWriter {
     return new ExtractedDirectoryCache(store, "trees", new FileDigestCache(store, key));
   }
 
-  /// Writes part of a virtual environment to a temporary folder, and then atomically moves that
-  /// folder into the cache.
+  /// Writes the given subset of a virtual environment's files to a folder in the cache, and returns
+  /// that folder. The folder is filled at a temporary path and then moved into place atomically.
   private Path writeFolder(
       String key, BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
-    AppendOnlyDirectory staging = new AppendOnlyDirectory(store.createTempFolder("tree"));
+    CachingSubfolderCreator staging = new CachingSubfolderCreator(store.createTempFolder("tree"));
     try {
       for (BuildEnvironment.Entry entry : subset.entries()) {
         writeEntry(entry, staging, reader);
@@ -150,7 +150,7 @@ final class VenvWriter {
   }
 
   private void writeEntry(
-      BuildEnvironment.Entry entry, AppendOnlyDirectory folder, VenvFileReader reader)
+      BuildEnvironment.Entry entry, CachingSubfolderCreator folder, VenvFileReader reader)
       throws IOException {
     switch (entry) {
       case BuildEnvironment.Entry.Symlink(String path, String target) ->

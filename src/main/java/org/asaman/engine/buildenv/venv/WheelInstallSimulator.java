@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -29,7 +29,7 @@ import org.asaman.formats.wheel.WheelName;
 /// files (console scripts and `RECORD`) are written to the cache.
 ///
 /// Only simple wheels are supported. For any other wheel, the caller must run uv.
-record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
+record WheelInstallSimulator(DiskCacheStore store, PythonInterpreter interpreter) {
   /// Matches an entry point of the form `name = module:function`. Names such as `pip3` or `python`
   /// do not match, because uv has special rules for them.
   private static final Pattern ENTRY_POINT_PATTERN =

@@ -29,8 +29,8 @@ public record BuildAction(
 
   /// Returns the maximum total duration of a remote build.
   ///
-  /// A local build times out when its log has been silent for `timeouts.idle()`. asaman cannot
-  /// watch the log of a remote build, so it applies that limit to the whole build.
+  /// For a local build, `timeouts.idle()` limits the time without log output. asaman cannot watch
+  /// the log of a remote build, so the whole build counts as idle time.
   public Duration remoteTimeout() {
     return timeouts.idle();
   }

@@ -24,7 +24,7 @@ public interface BuildActionExecutor {
 
   /// Makes a directory available as an input to later build commands. By default, stores its files
   /// in the cache.
-  default void registerInput(LazilyCachedInputDirectory input) {
+  default void registerInput(LazyBuildInputDirectory input) {
     input.storeFiles();
   }
 

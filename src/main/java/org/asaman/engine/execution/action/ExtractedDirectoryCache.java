@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
@@ -26,11 +26,11 @@ import org.asaman.formats.problem.ExceptionTranslator;
 ///
 /// @param section the name of the cache subdirectory to use
 public record ExtractedDirectoryCache(
-    CacheStore store, String section, FileDigestCache digestCache) {
+    DiskCacheStore store, String section, FileDigestCache digestCache) {
   /// Returns the cached directory with this name, or empty if it is missing or corrupt.
   ///
-  /// A directory is intact if its content still has the hash that [#put] saved. A directory whose
-  /// name is the hash of its content is also intact.
+  /// To detect corruption, this method hashes the directory's content. The hash must equal either
+  /// the directory's name or the hash that [#put] saved.
   public Optional<Path> find(String name) {
     Optional<Path> folder =
         find(
@@ -94,9 +94,11 @@ public record ExtractedDirectoryCache(
         : store.commitFolder(folder, section, name);
   }
 
-  /// Returns the key of the cache entry that says "this digest is valid for this directory". A
-  /// directory can have several valid digests, because concurrent runs may generate different
-  /// `.pyc` files for it.
+  /// Returns the key of a marker entry in the cache. If the marker exists, `treeDigest` is a valid
+  /// checksum for the named directory.
+  ///
+  /// A directory can have several valid checksums, because concurrent runs may generate different
+  /// `.pyc` files.
   private Digest integrityKey(String name, Digest treeDigest) {
     return Digest.ofLines("folder seal 1", section, name, treeDigest.toString());
   }

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// Builds a Merkle tree of files and directories, one path at a time.
@@ -42,13 +42,13 @@ public final class MerkleTreeBuilder {
   }
 
   /// Writes this tree's directory listings to the cache, and returns the root directory's digest.
-  public Digest store(CacheStore store) {
+  public Digest store(DiskCacheStore store) {
     return serializeTree(store::put);
   }
 
   /// Stores only the root directory's listing in the cache, and returns its digest. This is enough
   /// to look up top-level files.
-  public Digest storeTopLevel(CacheStore store) {
+  public Digest storeTopLevel(DiskCacheStore store) {
     subdirectories.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.digest())));
     return store.put(new MerkleTreeDirectory(nodes).toBytes());
   }
@@ -65,13 +65,13 @@ public final class MerkleTreeBuilder {
   }
 
   /// Returns true if the cache contains a directory and all files and subdirectories below it.
-  public static boolean isFullyCached(Digest folder, CacheStore store) {
+  public static boolean isFullyCached(Digest folder, DiskCacheStore store) {
     return store.has(folder)
         && new MerkleTreeStore(store)
             .readEntries(folder).values().stream().allMatch(node -> isFullyCached(node, store));
   }
 
-  private static boolean isFullyCached(Node node, CacheStore store) {
+  private static boolean isFullyCached(Node node, DiskCacheStore store) {
     return switch (node) {
       case Node.File(Digest content, boolean _) -> store.has(content);
       case Node.Folder(Digest subdirectory) -> isFullyCached(subdirectory, store);

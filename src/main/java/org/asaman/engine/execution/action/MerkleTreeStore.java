@@ -11,13 +11,13 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 
 /// Reads and edits the directory trees in the cache, and writes them to disk. Each tree is
 /// identified by its digest. Paths are relative and '/'-separated.
-public record MerkleTreeStore(CacheStore store) {
+public record MerkleTreeStore(DiskCacheStore store) {
   public Optional<Node> findNode(Digest folder, String path) {
     Optional<Node> current = Optional.of(new Node.Folder(folder));
     for (String name : path.split("/")) {

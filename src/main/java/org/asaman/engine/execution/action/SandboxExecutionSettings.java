@@ -13,13 +13,14 @@ public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
   public static final SandboxExecutionSettings DEFAULT =
       new SandboxExecutionSettings(new TreeMap<>());
 
-  /// The property that allows network access. With it, the same inputs may give different results.
+  /// The name of the property that gives a build network access. Such a build may produce different
+  /// results from the same inputs.
   public static final String NETWORK = "network";
 
   public static final String HOST_NAME = "host-name";
 
-  /// The property that sets the build's user as `NAME:UID`, such as `build:1000`. The group gets
-  /// the same name and ID.
+  /// The name of the property that selects the user who runs the build. The value is `NAME:UID`,
+  /// such as `build:1000`. The user's group gets the same name and ID.
   public static final String USER = "user";
 
   /// Sets a fake clock in libfaketime syntax: an offset such as `+400d`, or a timestamp at which
@@ -28,13 +29,13 @@ public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
 
   public static final String PROCESSORS = "processors";
 
-  /// The property that makes `uname` report Linux 2.6, whatever the property's value. It is used to
-  /// check that the kernel version does not affect the wheel.
+  /// If this property is set to any value, `uname` reports Linux 2.6 in the sandbox. This is used
+  /// to check that the kernel version does not affect the wheel.
   public static final String KERNEL = "kernel";
 
-  /// The property that makes asaman launch the sandbox with an unusual umask, working directory and
-  /// environment. It is used to check that these settings of the calling process do not affect the
-  /// wheel.
+  /// The name of a property for testing that a wheel does not depend on the process that launches
+  /// the sandbox. If the property is set, the sandbox is launched with an unusual umask, working
+  /// directory and environment.
   public static final String CALLER = "caller";
 
   /// The name of a property that forces a rebuild. Giving it a new value changes the build's cache

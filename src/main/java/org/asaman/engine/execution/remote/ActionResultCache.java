@@ -3,7 +3,7 @@ package org.asaman.engine.execution.remote;
 import java.util.Optional;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
@@ -11,7 +11,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 ///
 /// When a server's result is saved locally, its cache key includes the server's URL. This keeps the
 /// result out of runs that do not use that server.
-public record ActionResultCache(CacheStore store, Optional<RemoteActionCache> remote) {
+public record ActionResultCache(DiskCacheStore store, Optional<RemoteActionCache> remote) {
   /// Looks up the result of a build step, first in the local cache and then in the remote cache.
   /// Ignores a result if its log or one of its output files is missing.
   public Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {

@@ -14,14 +14,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// Uploads the blobs that a remote build server does not have yet. Remembers which blobs are on the
 /// server, so that builds with shared inputs do not query or upload them twice.
 final class BlobUploader {
   private final ContentAddressableStorageClient cas;
-  private final CacheStore store;
+  private final DiskCacheStore store;
 
   /// Allows one `uploadMissing` call at a time. Concurrent builds share most of their input files,
   /// and would otherwise upload the same files twice.
@@ -32,7 +32,7 @@ final class BlobUploader {
   /// The digests of folders that are fully uploaded, including all files and subfolders.
   private final Set<Digest> treesOnServer = ConcurrentHashMap.newKeySet();
 
-  BlobUploader(ContentAddressableStorageClient cas, CacheStore store) {
+  BlobUploader(ContentAddressableStorageClient cas, DiskCacheStore store) {
     this.cas = cas;
     this.store = store;
   }

@@ -22,14 +22,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.archive.BulkReadInputStream;
 import org.asaman.formats.digest.Digest;
 
 /// Transfers large blobs through the gRPC ByteStream API, and resumes interrupted downloads.
 record ByteStreamClient(
-    GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
+    GrpcConnection connection, RemoteServerCapabilities capabilities, DiskCacheStore store) {
   /// A download that times out after receiving this many bytes is slow, not stalled. It is resumed
   /// without using up a retry.
   private static final long MIN_PROGRESS_BYTES = 1_000_000;

@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -37,7 +37,7 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// Every downloaded blob is verified against its digest.
 record ContentAddressableStorageClient(
-    GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
+    GrpcConnection connection, RemoteServerCapabilities capabilities, DiskCacheStore store) {
   /// Limits a `FindMissingBlobs` request to about 1.5 MB.
   private static final int MAX_DIGESTS_PER_REQUEST = 20_000;
 

@@ -97,7 +97,8 @@ final class GrpcRetrier {
     reconnect.run();
   }
 
-  /// Creates a gRPC error for an invalid response, so that the usual retry logic applies.
+  /// Creates a gRPC exception. Throw it when the server's response is invalid, so that the call
+  /// goes through the same retry logic as any failed call.
   static StatusRuntimeException statusException(Status status, String reason) {
     return status.withDescription(reason).asRuntimeException();
   }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -50,8 +50,8 @@ public final class RemoteActionCache {
     return options + "\n" + options.platformProperties();
   }
 
-  /// Looks up an action's result and downloads its files into the local cache. Returns empty if the
-  /// server has no successful result, or if its files are unavailable.
+  /// Looks up a build step's result on the server, and downloads the output files into the local
+  /// cache. Returns empty if the server has no successful result, or if the files are unavailable.
   Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {
     if (disabled.get()) {
       return Optional.empty();
@@ -112,7 +112,7 @@ public final class RemoteActionCache {
         || !actionsCachedOnServer.add(actionBlob.digest())) {
       return;
     }
-    CacheStore store = server.store;
+    DiskCacheStore store = server.store;
     List<UploadableBlob> blobs =
         new ArrayList<>(List.of(actionBlob, UploadableBlob.of(action.command(), store)));
     blobs.add(UploadableBlob.of(result.log(), store));

@@ -24,8 +24,10 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.formats.digest.Digest;
 
-/// Tracks the remote execution of one action until it finishes or times out. Starts it with
-/// `Execute`, and reattaches with `WaitExecution` whenever the stream breaks or goes idle.
+/// Runs one build step on a remote server, and waits until it finishes or times out.
+///
+/// The gRPC call `Execute` starts the step and streams its status. If the stream breaks or goes
+/// idle, this class reconnects with `WaitExecution`.
 final class RemoteActionExecution {
   /// The retry counter is reset if a gRPC stream has stayed open for this long.
   private static final Duration HEALTHY_STREAM_DURATION = Duration.ofMinutes(1);
@@ -54,9 +56,10 @@ final class RemoteActionExecution {
 
   /// Prepares to run one build command on a remote server.
   ///
-  /// @param executionTimeout the time limit once the server reports that the command has started
-  /// @param timeoutIncludingQueue the time limit until then. It must cover both queueing and
-  ///   running, because some servers never report the start
+  /// @param executionTimeout the time limit for running the command, counted from when the server
+  ///   reports its start
+  /// @param timeoutIncludingQueue the time limit for queueing plus running. It applies as long as
+  ///   the server has not reported the start, which some servers never do
   RemoteActionExecution(
       GrpcConnection connection,
       Digest actionDigest,
@@ -268,7 +271,7 @@ final class RemoteActionExecution {
     if (operationName.isEmpty()) {
       return;
     }
-    // Clear the interrupt flag, which would abort the gRPC call.
+    // gRPC aborts calls on an interrupted thread, so clear the interrupt flag during this call.
     boolean interrupted = Thread.interrupted();
     try {
       var _ =

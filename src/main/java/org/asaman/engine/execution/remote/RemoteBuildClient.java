@@ -8,7 +8,7 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
@@ -23,10 +23,11 @@ public final class RemoteBuildClient implements AutoCloseable {
   private final ComputeOnceMap<WorkerRequirements, ProbedWorkers> probedWorkers =
       new ComputeOnceMap<>();
 
-  /// Describes how a run uses the server.
+  /// Describes how asaman uses the remote server.
   ///
-  /// @param executesActions true for remote execution, false for remote caching only
-  /// @param cachePolicy decides whether the server may return a cached result instead of executing
+  /// @param executesActions true if the server runs the builds; false if it only caches their
+  ///   results
+  /// @param cachePolicy whether the server may return a cached result instead of building again
   public record Usage(boolean executesActions, CachePolicy cachePolicy, int jobs) {}
 
   /// The Python interpreter and files that a remote worker must have to run builds.
@@ -58,7 +59,7 @@ public final class RemoteBuildClient implements AutoCloseable {
       RemoteConnectionOptions options,
       Usage usage,
       String clientNameAndVersion,
-      CacheStore store,
+      DiskCacheStore store,
       Consumer<String> warnings)
       throws InterruptedException {
     GrpcConnection connection =

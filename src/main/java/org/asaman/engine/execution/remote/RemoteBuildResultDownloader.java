@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// Validates the untrusted build results from a remote server, and downloads their files.
 ///
 /// Subfolders and symlinks in an output folder are ignored, as in a local build.
 record RemoteBuildResultDownloader(
-    CacheStore store, ContentAddressableStorageClient cas, GrpcRetrier retrier) {
+    DiskCacheStore store, ContentAddressableStorageClient cas, GrpcRetrier retrier) {
   private static final long MAX_OUTPUT_BYTES = 4L << 30;
   private static final int MAX_OUTPUT_FILES = 4096;
   private static final int MAX_OUTPUT_FOLDERS = 16;

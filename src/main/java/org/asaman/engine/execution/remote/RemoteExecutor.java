@@ -15,7 +15,7 @@ import org.asaman.formats.digest.Digest;
 ///
 /// @param cachePolicy whether the server may return a cached result
 /// @param jobs how many steps asaman submits at once. The server may run them one by one, so a step
-///   may wait in the queue for `jobs * timeout`
+///   may stay queued for up to `jobs` times its normal timeout
 record RemoteExecutor(
     RemoteServerSession server,
     Optional<RootfsManifest> rootfs,

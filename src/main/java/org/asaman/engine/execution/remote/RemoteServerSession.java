@@ -4,7 +4,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 
 /// The state shared by all calls to one remote build server: the connection, capabilities, uploader
 /// and downloader.
@@ -16,12 +16,12 @@ final class RemoteServerSession {
   final GrpcConnection connection;
   final GrpcRetrier retrier;
   final RemoteServerCapabilities capabilities;
-  final CacheStore store;
+  final DiskCacheStore store;
   final BlobUploader uploader;
   final RemoteBuildResultDownloader resultDownloader;
 
   RemoteServerSession(
-      GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
+      GrpcConnection connection, RemoteServerCapabilities capabilities, DiskCacheStore store) {
     ContentAddressableStorageClient cas =
         new ContentAddressableStorageClient(connection, capabilities, store);
     this.connection = connection;
@@ -48,8 +48,9 @@ final class RemoteServerSession {
     return properties;
   }
 
-  /// Returns true if the server needs a copy of this build step's root file system. If the user set
-  /// the `container-image` property, the server uses that image instead.
+  /// Returns true if this build step's root file system must be uploaded to the server. No upload
+  /// is needed with `--remote-property container-image=IMAGE`, because the server then builds in
+  /// that image.
   boolean needsRootfsUpload(BuildAction action) {
     return platformProperties(action).containsKey(SandboxExecutionSettings.ROOTFS_DIGEST);
   }

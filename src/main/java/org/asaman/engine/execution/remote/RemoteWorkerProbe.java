@@ -38,8 +38,8 @@ record RemoteWorkerProbe(
   /// Roughly how many files to hash when checking that a worker uses the requested root file
   /// system.
   ///
-  /// The risk is that the worker mounts its own folder over one such as `/usr`. That replaces many
-  /// files at once, so a sample detects it.
+  /// The risk is that the worker replaces a whole folder, such as `/usr`, by mounting its own
+  /// version. That changes many files at once, so a sample is enough.
   private static final int ROOTFS_SAMPLE_SIZE = 500;
 
   private static final long MAX_REPORT_BYTES = 1 << 20;

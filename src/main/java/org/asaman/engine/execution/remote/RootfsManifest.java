@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -26,7 +26,7 @@ record RootfsManifest(
   /// Creates the manifest by hashing every file of a root file system. Also saves the resulting
   /// Merkle tree in the cache, so that it can be uploaded to a build server. Throws if the tree
   /// does not match `rootfs.digest()`.
-  static RootfsManifest read(RootfsDirectory rootfs, CacheStore store) {
+  static RootfsManifest read(RootfsDirectory rootfs, DiskCacheStore store) {
     RootfsManifest manifest = new RootfsManifest(rootfs, new TreeMap<>(), new HashMap<>());
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
     try (Stream<Path> paths = Files.walk(rootfs.folder())) {

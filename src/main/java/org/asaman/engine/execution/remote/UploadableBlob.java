@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.commons.io.function.IOSupplier;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// A blob to upload: its digest, and a way to open its content.
@@ -17,7 +17,7 @@ record UploadableBlob(Digest digest, IOSupplier<InputStream> content) {
 
   /// Returns a blob backed by the local cache. The content is checked against the digest each time
   /// it is opened.
-  static UploadableBlob of(Digest digest, CacheStore store) {
+  static UploadableBlob of(Digest digest, DiskCacheStore store) {
     return new UploadableBlob(digest, () -> Files.newInputStream(store.verifiedPath(digest)));
   }
 

@@ -28,8 +28,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   private final RootfsDirectory rootfs;
   private final ArchiveExtractor extractor;
 
-  /// The paths written by this image layer, including their parent folders. A whiteout entry must
-  /// not delete these paths, because it applies only to lower layers.
+  /// The paths written by this image layer, including their parent folders. The layer's deletion
+  /// markers ("whiteouts") apply only to earlier layers, and must leave these paths alone.
   private final Set<String> layerPaths = new HashSet<>();
 
   long bytesWritten;

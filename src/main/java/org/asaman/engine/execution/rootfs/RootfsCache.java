@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.cache.ScratchFolder;
@@ -24,7 +24,7 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// Builds use only the copy, so changes to the original cannot affect a running build. The copy is
 /// world-readable and has fixed timestamps.
-public record RootfsCache(CacheStore store) {
+public record RootfsCache(DiskCacheStore store) {
   private static final String CACHE_FOLDER = "roots";
 
   /// Returns the cached copy of a rootfs, creating it if necessary.

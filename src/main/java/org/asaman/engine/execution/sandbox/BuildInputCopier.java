@@ -16,10 +16,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.WindowsFileOperationRetrier;
@@ -44,20 +44,20 @@ final class BuildInputCopier {
   /// directory with more symlinks, so the copies can multiply.
   private static final int MAX_SYMLINK_COPIES = 100_000;
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Path folder;
   private final boolean isWindows;
   private final Set<Path> executables = new TreeSet<>();
   private int symlinkCopyCount;
 
-  BuildInputCopier(CacheStore store, Path folder, OperatingSystem operatingSystem) {
+  BuildInputCopier(DiskCacheStore store, Path folder, OperatingSystem operatingSystem) {
     this.store = store;
     this.folder = folder;
     this.isWindows = operatingSystem == OperatingSystem.WINDOWS;
   }
 
   /// Copies a build's input files from the cache into the build directory.
-  void copyInputs(Digest inputRootDigest, Map<Digest, LazilyCachedInputDirectory> lazyInputs)
+  void copyInputs(Digest inputRootDigest, Map<Digest, LazyBuildInputDirectory> lazyInputs)
       throws IOException {
     for (var input : new MerkleTreeStore(store).readEntries(inputRootDigest).entrySet()) {
       Path target = folder.resolve(input.getKey());
@@ -77,27 +77,27 @@ final class BuildInputCopier {
   }
 
   private void materializeDirectory(
-      Digest directory, Optional<LazilyCachedInputDirectory> lazyInput, Path target)
+      Digest directory, Optional<LazyBuildInputDirectory> lazyInput, Path target)
       throws IOException {
     InputSink sink =
         new InputSink(
             new ArchiveExtractor(
                 new ExtractionDirectory(FilePermissions.createPublicFolder(target))));
-    switch (lazyInput.flatMap(LazilyCachedInputDirectory::localForm).orElse(null)) {
-      case LazilyCachedInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
+    switch (lazyInput.flatMap(LazyBuildInputDirectory::localForm).orElse(null)) {
+      case LazyBuildInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
         copyTree(source, target);
         for (var mount : mounts.entrySet()) {
           copyTree(mount.getValue(), target.resolve(mount.getKey()));
         }
       }
-      case LazilyCachedInputDirectory.TarArchive(Digest tar) -> {
+      case LazyBuildInputDirectory.TarArchive(Digest tar) -> {
         try (InputStream archive =
             new BufferedInputStream(Files.newInputStream(store.verifiedPath(tar)))) {
           RootfsArchiveReader.readTarStream(archive, "the source", ARCHIVE_LIMITS, sink);
         }
       }
       case null -> {
-        lazyInput.ifPresent(LazilyCachedInputDirectory::storeFiles);
+        lazyInput.ifPresent(LazyBuildInputDirectory::storeFiles);
         streamTree(directory, "", sink);
       }
     }

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Rejects a wheel that was built in a randomly named directory if its content depends on that
-/// directory's path. Nobody could reproduce such a wheel.
+/// Checks that a wheel's content does not depend on the path of its randomly named build directory.
+/// Otherwise nobody could reproduce the wheel.
 ///
 /// The check compares two wheels built in different directories. Searching one wheel for the path
 /// is not enough, because a compiler may embed only a hash of the path.
@@ -29,7 +29,7 @@ final class BuildPathLeakCheck {
   /// Throws if the wheels of two builds differ in content. File order and timestamps are ignored,
   /// because asaman normalizes both afterwards.
   static void requireSameWheel(
-      BuildActionResult firstBuild, BuildActionResult secondBuild, CacheStore store)
+      BuildActionResult firstBuild, BuildActionResult secondBuild, DiskCacheStore store)
       throws IOException {
     if (!hasWheel(secondBuild)) {
       return;
@@ -55,7 +55,7 @@ final class BuildPathLeakCheck {
     return result.outputs().stream().filter(file -> file.path().endsWith(".whl")).findFirst();
   }
 
-  private static Map<String, Long> readChecksums(OutputFile wheel, CacheStore store)
+  private static Map<String, Long> readChecksums(OutputFile wheel, DiskCacheStore store)
       throws IOException {
     try (ZipArchive archive =
         ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {

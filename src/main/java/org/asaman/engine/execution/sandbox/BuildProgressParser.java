@@ -58,8 +58,8 @@ final class BuildProgressParser {
     } else if (percentage.matches()) {
       updateProgress(Integer.parseInt(percentage.group(1)), PERCENT_TOTAL);
     } else if (!hasStepsLeft() && COMPILATION_PATTERN.matcher(text).matches()) {
-      // Count compiler invocations, because the total number of steps is unknown. Plain make and
-      // setuptools never print it, and Cargo does not always.
+      // The total number of steps is unknown, so just count compiler invocations. Plain make and
+      // setuptools never print a total, and Cargo sometimes omits it.
       progress = Optional.of(new BuildStepProgress(++compilationCount, OptionalInt.empty()));
     }
   }

@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.PollingFileLocker;
 import org.asaman.engine.host.files.RecursiveDeleter;
@@ -44,14 +44,17 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.DirectoryLister;
 
-/// A build's working directory on the host, used with Landlock or without a sandbox.
+/// A build's working directory on the host, used with the Landlock sandbox or without a sandbox.
 ///
-/// The directory is private to the user, locked while in use, and deleted on close. The script
-/// `leftovers.py` deletes the directories of killed runs, and relies on the names used here.
+/// The directory is private to the user, locked while in use, and deleted on close.
 ///
-/// @param requestedPath a Unix path, such as `/tmp/pip-wheel-build/demo-1.0`
-/// @param folder the actual location. On Windows it is under `%TEMP%`, because anyone can write to
-///   `C:\tmp`
+/// Keep the file and directory names in sync with `leftovers.py`, which cleans up after killed
+/// runs.
+///
+/// @param requestedPath the Unix path that the build asks for, such as
+///   `/tmp/pip-wheel-build/demo-1.0`
+/// @param folder the directory's actual path. Windows uses `%TEMP%` instead of `C:\tmp`, which
+///   anyone can write to
 record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore, FileChannel lock)
     implements AutoCloseable {
   /// Lets other users traverse the parent of the build directories. If asaman runs as root, each
@@ -82,11 +85,11 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     return acquire(requestedPath, folder);
   }
 
-  /// Locks and creates the requested build directory, or else a randomly named one.
+  /// Creates the requested build directory, and locks it against other builds.
   ///
-  /// The random directory is used if the requested one is unavailable, for example because another
-  /// user owns it. It is also used if the requested path is outside asaman's usual build root,
-  /// `/tmp/pip-wheel-build`.
+  /// Falls back to a directory with a random path in two cases:
+  /// - The requested directory is unavailable, for example because another user owns it.
+  /// - The requested directory is outside `/tmp/pip-wheel-build`, where asaman normally builds.
   static HostBuildDirectory acquireWithFallback(String requestedPath)
       throws IOException, InterruptedException {
     try {
@@ -144,9 +147,9 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
 
   /// Locks the file `<folder>.lock`, waiting if another process holds the lock.
   ///
-  /// Each process deletes the file when done, because a leftover file would block other users. A
-  /// lock on a deleted file protects nothing, so this method retries if the file was deleted during
-  /// the wait.
+  /// The holder deletes the file when done, because other users would lack permission to open it. A
+  /// waiting process can therefore end up locking a deleted file, which protects nothing. In that
+  /// case, this method tries again.
   private static FileChannel acquireFileLock(Path folder) throws IOException, InterruptedException {
     Path file = lockFile(folder);
     while (true) {
@@ -175,12 +178,12 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
     }
   }
 
-  /// Locks `channel`, which was opened from `file`. Returns false if another process has since put
-  /// a new file at that path.
+  /// Locks `channel`, which was opened from `file`. Returns false if another process has replaced
+  /// the file in the meantime.
   ///
-  /// As a test, this method resizes the open file to a random length, and checks that the file at
-  /// the path has that length. Simpler tests fail: inode numbers get reused, and reopening and
-  /// closing the file would release the POSIX lock.
+  /// To detect a replacement, this method gives the open file a random length, and then reads the
+  /// length through the path. Comparing inode numbers would not work, because they get reused.
+  /// Opening the file again would not work either, because closing it releases the POSIX lock.
   static boolean lockAndVerify(FileChannel channel, Path file)
       throws IOException, InterruptedException {
     var _ = PollingFileLocker.acquire(channel);
@@ -202,8 +205,8 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
 
   /// Prepares a command to run in this directory.
   ///
-  /// The command was written for a fixed build path, which may differ from this directory's path.
-  /// This method corrects the path in the arguments, the environment and `.cargo/config.toml`.
+  /// The arguments, the environment and `.cargo/config.toml` refer to a fixed build path, such as
+  /// `/tmp/pip-wheel-build/demo-1.0`. This method replaces it with the directory's actual path.
   SandboxSpec prepareSpec(
       List<String> arguments, Map<String, String> environment, SandboxExecutionSettings settings)
       throws IOException {
@@ -249,8 +252,8 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
         .directory(folder.toFile());
   }
 
-  /// Rewrites the paths in `text` so that they point into the actual build directory instead of the
-  /// requested one.
+  /// Replaces the path that the build asked for with this directory's actual path, everywhere in
+  /// `text`.
   private String rewritePaths(String text) {
     return Pattern.compile(Pattern.quote(requestedPath) + "([\\w./-]*)")
         .matcher(text)
@@ -260,8 +263,8 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
 
   /// Caches and returns the regular files directly in the output directory. Returns an empty
   /// `Optional` if their total size exceeds `maxBytes`.
-  Optional<List<OutputFile>> collectOutputs(String outputDirectory, long maxBytes, CacheStore store)
-      throws IOException {
+  Optional<List<OutputFile>> collectOutputs(
+      String outputDirectory, long maxBytes, DiskCacheStore store) throws IOException {
     if (!Files.isDirectory(folder.resolve(outputDirectory), LinkOption.NOFOLLOW_LINKS)) {
       return Optional.of(List.of());
     }
@@ -287,9 +290,10 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
   public void close() throws IOException {
     try (lock) {
       RecursiveDeleter.delete(folder);
-      // On Unix, all users build under the same parent directory, but only its owner can use it.
-      // Delete it so that another user can create it. On Windows, each user has a separate parent,
-      // and deleting it would fail during concurrent builds.
+      // On Unix, the parent directory has the same path for all users, but is private to the user
+      // who created it. Delete it so that other users can build. On Windows, keep the parent
+      // directory: each user has a separate one, and deleting it would fail during concurrent
+      // builds.
       if (!OperatingSystem.isWindows()) {
         Files.deleteIfExists(lockFile(folder));
         Files.deleteIfExists(parent(folder));

@@ -22,12 +22,13 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// A sandbox for machines without user namespaces. It combines Landlock, a seccomp filter and a
-/// Python process that supervises the build. It cannot mount anything, so builds run in a
-/// [HostBuildDirectory].
+/// supervisor, which is a Python process that watches the build. This sandbox cannot mount
+/// anything, so builds run in a [HostBuildDirectory].
 ///
-/// @param python runs the supervisor, so it must never come from an untrusted build
-/// @param scriptDirectory holds the supervisor's scripts. All builds share it, so Python compiles
-///   the scripts only once.
+/// @param python the interpreter that runs the supervisor. It must never come from an untrusted
+///   build
+/// @param scriptDirectory the folder for the supervisor's scripts. All builds share it, so Python
+///   compiles the scripts only once
 record LandlockSandbox(
     Path python,
     Path scriptDirectory,
@@ -59,8 +60,8 @@ record LandlockSandbox(
   private static final List<String> NAME_RESOLUTION_FILES =
       List.of("/etc/hosts", "/etc/nsswitch.conf");
 
-  /// Creates a Landlock sandbox, or returns empty if there is no Python to run its scripts. Prefers
-  /// the Python that launched asaman to `python3` on PATH.
+  /// Creates a Landlock sandbox. Its scripts run with the Python that launched asaman, or else with
+  /// `python3` from PATH. Returns empty if neither exists.
   static Optional<LandlockSandbox> find(
       Path scriptDirectory, Map<String, String> environment, SandboxLimits limits) {
     return PythonInterpreter.launcher()

@@ -18,11 +18,11 @@ import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.BuildTimeouts;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -53,7 +53,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
           "CFLAGS", "-O1 -DCALLER",
           "MAKEFLAGS", "-j3");
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
 
   /// The Rust installation whose `bin` directory is appended to the PATH of builds.
   private final Optional<Path> rustSysroot;
@@ -62,10 +62,10 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   private final Optional<SandboxLauncher> launcher;
 
   private final SandboxLimits limits;
-  private final Map<Digest, LazilyCachedInputDirectory> lazyInputs = new ConcurrentHashMap<>();
+  private final Map<Digest, LazyBuildInputDirectory> lazyInputs = new ConcurrentHashMap<>();
 
   private LocalActionExecutor(
-      CacheStore store,
+      DiskCacheStore store,
       Optional<Path> rustSysroot,
       Optional<SandboxLauncher> launcher,
       SandboxLimits limits) {
@@ -81,7 +81,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   /// @param interpreterPrefixes the Python installations that builds may read
   /// @param toolchain provides the Rust installation that builds may read
   public static LocalActionExecutor create(
-      CacheStore store,
+      DiskCacheStore store,
       SandboxKind kind,
       List<Path> interpreterPrefixes,
       SystemToolchain toolchain,
@@ -91,7 +91,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   static LocalActionExecutor create(
-      CacheStore store,
+      DiskCacheStore store,
       SandboxKind kind,
       List<Path> interpreterPrefixes,
       SystemToolchain toolchain,
@@ -114,7 +114,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   /// Creates an executor whose builds see a separate root file system instead of the host's.
-  public static LocalActionExecutor create(CacheStore store, RootfsProgramRunner rootfsRunner) {
+  public static LocalActionExecutor create(DiskCacheStore store, RootfsProgramRunner rootfsRunner) {
     return new LocalActionExecutor(
         store, Optional.empty(), Optional.of(rootfsRunner.launcher()), SandboxLimits.forHost());
   }
@@ -125,7 +125,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
   }
 
   @Override
-  public void registerInput(LazilyCachedInputDirectory input) {
+  public void registerInput(LazyBuildInputDirectory input) {
     lazyInputs.put(input.directory(), input);
   }
 
@@ -220,9 +220,9 @@ public final class LocalActionExecutor implements BuildActionExecutor {
 
   /// Runs a build step in a directory on the host, under Landlock or without a sandbox.
   ///
-  /// Under Landlock, this method falls back to a random directory if `workingDirectory` is
-  /// unavailable. It then builds the wheel in a second random directory too, and throws if the two
-  /// wheels differ.
+  /// Under Landlock, a randomly named directory is used if `workingDirectory` is unavailable. That
+  /// random path could leak into the wheel. To detect a leak, this method builds again in another
+  /// random directory, and throws if the two wheels differ.
   private BuildActionResult executeInHostDirectory(
       ParsedAction parsedAction, String workingDirectory, Path scratch)
       throws IOException, InterruptedException {

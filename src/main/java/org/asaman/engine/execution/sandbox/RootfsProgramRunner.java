@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
@@ -35,7 +35,8 @@ import org.asaman.formats.problem.Problem;
 /// Runs programs inside a separate root file system (rootfs), such as a container image. Each
 /// program gets its own sandbox, and cannot see the host's operating system.
 public record RootfsProgramRunner(
-    CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher) implements ProgramRunner {
+    DiskCacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher)
+    implements ProgramRunner {
   /// Programs that the rootfs must contain, because the sandbox uses them to apply limits, start
   /// the command and return its output files.
   private static final List<String> REQUIRED_PROGRAMS = List.of("sh", "env", "tar", "cp");
@@ -45,8 +46,8 @@ public record RootfsProgramRunner(
   /// Host files that are shared with a sandboxed program appear below this directory.
   private static final String SHARED_PATH_PREFIX = "/tmp/shown/";
 
-  /// The path in the sandbox where host directories are mounted read-only, in order to be copied.
-  /// The sandboxed program edits only the copies, so it never writes to the host.
+  /// The path in the sandbox where host directories are mounted read-only. The sandboxed program
+  /// works on copies of these directories, so it never writes to the host.
   private static final String ORIGINALS_PREFIX = "/tmp/given/";
 
   /// The name of the file that captures a program's standard output inside the sandbox.
@@ -74,7 +75,7 @@ public record RootfsProgramRunner(
   ///
   /// @param displayName names the rootfs in error messages
   public static RootfsProgramRunner create(
-      CacheStore store,
+      DiskCacheStore store,
       RootfsDirectory rootfs,
       String displayName,
       SandboxKind kind,
@@ -108,10 +109,13 @@ public record RootfsProgramRunner(
     }
   }
 
-  /// Creates a runner for a root file system made of pinned conda packages (`--hermetic`). Unlike
-  /// [#create], this does not require bubblewrap.
+  /// Creates a runner for a `--hermetic` build, whose root file system consists of pinned conda
+  /// packages. This runner also works without bubblewrap.
   public static RootfsProgramRunner createHermetic(
-      CacheStore store, RootfsDirectory rootfs, SandboxKind kind, Map<String, String> environment) {
+      DiskCacheStore store,
+      RootfsDirectory rootfs,
+      SandboxKind kind,
+      Map<String, String> environment) {
     requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
     SandboxSelector selector =
         SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
@@ -130,7 +134,7 @@ public record RootfsProgramRunner(
             store, newRootfs, launcher.withMounts(prepareMounts(store, newRootfs)));
   }
 
-  private static SandboxSystemMounts prepareMounts(CacheStore store, RootfsDirectory rootfs) {
+  private static SandboxSystemMounts prepareMounts(DiskCacheStore store, RootfsDirectory rootfs) {
     Path folder = store.createTempFolder("etc");
     try {
       return SandboxSystemMounts.forRootfs(folder.resolve("etc"), rootfs);

@@ -16,8 +16,8 @@ interface Sandbox {
   /// Returns the name of this sandbox as it appears in build records.
   String name();
 
-  /// Returns true if this sandbox supports or emulates bind mounts. If not, the caller must create
-  /// the build's working directory on the host.
+  /// Returns true if this sandbox supports or emulates bind mounts. Without mounts, the build runs
+  /// in a directory on the host, which the caller must create.
   default boolean hasMounts() {
     return true;
   }
@@ -46,10 +46,10 @@ interface Sandbox {
 
   /// Returns the command line that launches a program in this sandbox.
   ///
-  /// The command must apply the seccomp filter from the file descriptor
-  /// [SandboxLauncher#SECCOMP_FD], unless [#prepare] has installed a filter. It must exit only
-  /// after all sandboxed processes have ended. That guarantee does not hold if the command itself
-  /// is killed.
+  /// The returned command must:
+  /// - apply the seccomp filter from the file descriptor [SandboxLauncher#SECCOMP_FD], unless
+  ///   [#prepare] has already installed a filter
+  /// - wait for all sandboxed processes to end before it exits, unless it is killed
   ///
   /// @param scratch an empty temporary directory on the host
   /// @param toAccessiblePath maps a host path to one that the sandbox's unprivileged user can open

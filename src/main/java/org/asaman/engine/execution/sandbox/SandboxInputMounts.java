@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// Collects the bind mounts that make a build's input files visible in its sandbox.
@@ -19,13 +19,13 @@ final class SandboxInputMounts {
   final List<BindMount> binds = new ArrayList<>();
   final List<BindMount> archives = new ArrayList<>();
 
-  private final CacheStore store;
-  private final Map<Digest, LazilyCachedInputDirectory> lazyInputs;
+  private final DiskCacheStore store;
+  private final Map<Digest, LazyBuildInputDirectory> lazyInputs;
 
   private final Path scratch;
 
   SandboxInputMounts(
-      CacheStore store, Map<Digest, LazilyCachedInputDirectory> lazyInputs, Path scratch) {
+      DiskCacheStore store, Map<Digest, LazyBuildInputDirectory> lazyInputs, Path scratch) {
     this.store = store;
     this.lazyInputs = lazyInputs;
 
@@ -48,18 +48,18 @@ final class SandboxInputMounts {
   }
 
   private void addFolder(Digest directory, String name, String target) throws IOException {
-    Optional<LazilyCachedInputDirectory> lazyInput = Optional.ofNullable(lazyInputs.get(directory));
-    switch (lazyInput.flatMap(LazilyCachedInputDirectory::localForm).orElse(null)) {
-      case LazilyCachedInputDirectory.OnDisk(Path folder, SortedMap<String, Path> mounts) -> {
+    Optional<LazyBuildInputDirectory> lazyInput = Optional.ofNullable(lazyInputs.get(directory));
+    switch (lazyInput.flatMap(LazyBuildInputDirectory::localForm).orElse(null)) {
+      case LazyBuildInputDirectory.OnDisk(Path folder, SortedMap<String, Path> mounts) -> {
         binds.add(new BindMount(folder, target));
         mounts.forEach((relativePath, source) ->
             binds.add(new BindMount(source, target + "/" + relativePath)));
       }
-      case LazilyCachedInputDirectory.TarArchive(Digest tar) ->
+      case LazyBuildInputDirectory.TarArchive(Digest tar) ->
           archives.add(
               new BindMount(store.verifiedPath(tar), SandboxSpec.ARCHIVE_DIRECTORY + name));
       case null -> {
-        lazyInput.ifPresent(LazilyCachedInputDirectory::storeFiles);
+        lazyInput.ifPresent(LazyBuildInputDirectory::storeFiles);
         new MerkleTreeStore(store).materialize(directory, scratch.resolve(name));
         binds.add(new BindMount(scratch.resolve(name), target));
       }

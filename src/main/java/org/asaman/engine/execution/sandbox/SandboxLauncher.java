@@ -46,13 +46,15 @@ record SandboxLauncher(
   private static final long CAP_KILL = 1 << 5;
 
   /// A shell snippet that lets an unprivileged build open `/dev/stdin`, `/dev/stdout` and
-  /// `/dev/stderr`. These pipes belong to root, so the snippet grants access to all users. Other
-  /// users still cannot open the pipes, because they cannot access this process's `/proc/PID/fd`.
+  /// `/dev/stderr`. These pipes belong to root, so the snippet runs `chmod a+rw` on them. This is
+  /// safe: the pipes are reached through this process's `/proc/PID/fd`, which other users cannot
+  /// access.
   private static final String SHARE_PIPES_SCRIPT =
       "for pipe in /proc/self/fd/[012]; do [ ! -p $pipe ] || chmod a+rw $pipe || :; done\n";
 
-  /// The directory where inputs from private folders such as `/root` are bind-mounted. `/tmp`
-  /// exists on every system, and every user can enter it.
+  /// Build inputs in private folders such as `/root` are bind-mounted here, so that the
+  /// unprivileged build user can reach them. `/tmp` is used because it exists on every system, and
+  /// every user can enter it.
   private static final Path STAGING_DIRECTORY = Path.of("/tmp");
 
   /// Returns true if this process is root and can run builds as other users. Being root is not
@@ -185,8 +187,10 @@ record SandboxLauncher(
   /// Returns a path at which any user can access `source`.
   ///
   /// For a file in a private directory such as `/root`, adds a bind mount to `stagedPaths` and
-  /// returns the path inside that mount. These mounts hide the real `/tmp`, so a file in `/tmp`
-  /// needs a mount too.
+  /// returns the path inside that mount.
+  ///
+  /// The mount points are in a new tmpfs that covers `/tmp`. A file in the original `/tmp` would be
+  /// hidden, so it gets a bind mount too.
   private static Path toAccessiblePath(
       Path source, Map<Path, Path> stagedPaths, Map<Path, Boolean> traversableCache) {
     Path realPath = PathCanonicalizer.of(source);

@@ -12,12 +12,13 @@ import org.asaman.engine.host.process.ProcessHardResourceLimit;
 
 /// The resource limits of a sandbox.
 ///
-/// @param memoryBytes the maximum total memory, and also the maximum address space of each process
+/// @param memoryBytes the maximum memory of all processes together, and also the maximum address
+///   space of each process
 /// @param fileBytes the maximum size of a single file
 /// @param maxProcesses the maximum number of concurrent processes in one sandbox
 /// @param outputBytes the maximum total size of the output files
-/// @param logBytes the maximum size of the build log. Some builds print a warning for every source
-///   line
+/// @param logBytes the maximum size of the build log. Logs can be huge, because some builds print a
+///   warning for every source line
 record SandboxLimits(
     long memoryBytes, long fileBytes, int maxProcesses, long outputBytes, long logBytes) {
   /// Matches a process's resident and swapped memory in `/proc/PID/status`, excluding file-backed
@@ -60,10 +61,10 @@ record SandboxLimits(
     return List.of("prlimit", "--as=" + memoryBytes, "--fsize=" + fileBytes, "--core=0", "--");
   }
 
-  /// Returns a command prefix that limits the number of processes with `ulimit`. Run it inside the
+  /// Returns a command prefix that limits the number of processes. Use the prefix inside the
   /// sandbox, so that the user's other processes do not count toward the limit.
   ///
-  /// The option is `-u` in bash, but `-p` in dash.
+  /// The prefix tries bash's syntax (`ulimit -u`), and then dash's (`ulimit -p`).
   List<String> ulimitPrefix() {
     String script = "{ ulimit -u $0 2> /dev/null || ulimit -p $0; } && exec \"$@\"";
     return List.of("sh", "-c", script, Integer.toString(maxProcesses));

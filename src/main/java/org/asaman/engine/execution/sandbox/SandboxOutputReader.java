@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.BuildStepProgress;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
@@ -34,7 +34,7 @@ final class SandboxOutputReader {
 
   private static final long MAX_BATCHED_LOG_BYTES = 1 << 20;
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final SizeLimitedStream logStream;
   private final SizeLimitedStream archiveStream;
   private final LogTail logTail = new LogTail();
@@ -53,7 +53,7 @@ final class SandboxOutputReader {
       InputStream archive,
       String outputDirectory,
       SandboxLimits limits,
-      CacheStore store) {
+      DiskCacheStore store) {
     this.store = store;
     this.logStream = new SizeLimitedStream(log, limits.logBytes());
     this.archiveStream = new SizeLimitedStream(archive, limits.outputBytes());
@@ -176,10 +176,10 @@ final class SandboxOutputReader {
 
   /// Stores the top-level files of the output archive in the cache.
   private record OutputFileSink(
-      CacheStore store, SortedMap<String, OutputFile> filesByPath, String outputDirectory)
+      DiskCacheStore store, SortedMap<String, OutputFile> filesByPath, String outputDirectory)
       implements ArchiveMemberSink {
 
-    static List<OutputFile> read(InputStream archive, String outputDirectory, CacheStore store)
+    static List<OutputFile> read(InputStream archive, String outputDirectory, DiskCacheStore store)
         throws IOException {
       OutputFileSink sink = new OutputFileSink(store, new TreeMap<>(), outputDirectory);
       RootfsArchiveReader.readTarStream(archive, "the output of the build", ARCHIVE_LIMITS, sink);

@@ -4,18 +4,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 
 /// Checks up front that the requested sandbox works, so that asaman fails before doing any work. A
 /// successful check is not repeated.
 public final class SandboxPreflightCheck {
   private record SandboxRequest(SandboxKind kind, boolean forRootfs) {}
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Map<String, String> environment;
   private final Set<SandboxRequest> verifiedRequests = new HashSet<>();
 
-  public SandboxPreflightCheck(CacheStore store, Map<String, String> environment) {
+  public SandboxPreflightCheck(DiskCacheStore store, Map<String, String> environment) {
     this.store = store;
     this.environment = environment;
   }

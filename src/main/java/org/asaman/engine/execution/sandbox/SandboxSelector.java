@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ChildProcess;
@@ -21,12 +21,12 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Finds the strongest sandbox that works on this machine, by launching each candidate in turn.
+/// Finds the most secure sandbox that works on this machine, by launching each candidate in turn.
 ///
-/// @param isSystemTrusted true if the build's root file system is trusted. Only then may programs
-///   from that file system be used to set up the sandbox
+/// @param isSystemTrusted true if the build's root file system is trusted. If false, the sandbox
+///   setup must not run that file system's programs, such as `mount`
 record SandboxSelector(
-    CacheStore store,
+    DiskCacheStore store,
     SandboxSystemMounts systemMounts,
     boolean isSystemTrusted,
     SandboxLimits limits,
@@ -143,9 +143,9 @@ record SandboxSelector(
               SandboxExecutionSettings.DEFAULT);
       ChildProcess.ProcessResult result =
           launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
-      // This sandbox runs build tools directly from the cache, so the cache must not be mounted
-      // noexec. Skip the check if bubblewrap or unshare just failed, because the Landlock fallback
-      // may copy the tools out of the cache.
+      // A sandbox that supports mounts runs build tools directly from the cache, so check that the
+      // cache is not mounted noexec. Skip the check if bubblewrap or unshare just failed. asaman
+      // then falls back to Landlock, which may run copies of the tools outside the cache.
       if (buildDirectory == null
           && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
         NoexecMountCheck.requireExecAllowed(
@@ -166,7 +166,7 @@ record SandboxSelector(
 
   /// Returns a selector for builds in an untrusted root file system, such as a container image.
   static SandboxSelector forRootfs(
-      CacheStore store, SandboxSystemMounts rootfsMounts, Map<String, String> environment) {
+      DiskCacheStore store, SandboxSystemMounts rootfsMounts, Map<String, String> environment) {
     return new SandboxSelector(
         store, rootfsMounts, /* isSystemTrusted= */ false, SandboxLimits.forHost(), environment);
   }

@@ -7,14 +7,15 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 
-/// Describes a command to run in a sandbox. The command sees only system directories such as
-/// `/usr`, and the bind mounts listed here.
+/// Describes a command to run in a sandbox. The command sees only the given bind mounts and system
+/// directories such as `/usr`.
 ///
-/// @param workingDirectory an absolute path, which is newly created in the sandbox
+/// @param workingDirectory the absolute path where the command runs. This directory is created in
+///   the sandbox
 /// @param systemBinds extra mounts outside the working directory
 /// @param inputBinds mounts inside the working directory
-/// @param outputDirectory where the command writes its results, relative to the working directory;
-///   empty if it has none
+/// @param outputDirectory where the command writes its output files, relative to the working
+///   directory; an empty string if there are no output files
 record SandboxSpec(
     String workingDirectory,
     List<BindMount> systemBinds,

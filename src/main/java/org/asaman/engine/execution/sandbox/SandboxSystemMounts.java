@@ -27,9 +27,10 @@ import org.asaman.formats.project.DirectoryLister;
 /// Python and Rust installations. With `--root` or `--hermetic`, they come from a separate root
 /// file system (rootfs).
 ///
-/// @param networkBinds DNS configuration and certificates, mounted only if the sandbox has network
-///   access
-/// @param libfaketime the libfaketime library of the rootfs, if it has one
+/// @param networkBinds the mounts for DNS configuration and certificates, used only if the sandbox
+///   has network access
+/// @param libfaketime the path of the library that fakes a build's clock, if the rootfs has that
+///   library
 record SandboxSystemMounts(
     List<BindMount> binds,
     List<BindMount> networkBinds,

@@ -27,9 +27,9 @@ import org.asaman.formats.problem.Problem;
 final class SeccompFilter {
   /// The system call numbers of one CPU architecture.
   ///
-  /// @param auditArch the kernel's `AUDIT_ARCH_*` value
-  /// @param blockedSyscalls add_key, request_key, keyctl, perf_event_open, bpf, userfaultfd, syslog
-  ///   and the three io_uring calls
+  /// @param auditArch the `AUDIT_ARCH_*` constant by which the kernel identifies the architecture
+  /// @param blockedSyscalls the numbers of the calls to block: add_key, request_key, keyctl,
+  ///   perf_event_open, bpf, userfaultfd, syslog and the three io_uring calls
   private record SyscallTable(
       int auditArch,
       List<Integer> blockedSyscalls,
@@ -126,9 +126,11 @@ final class SeccompFilter {
     emit(BPF_RET, 0, 0, RET_ALLOW);
   }
 
-  /// Returns the seccomp filter for build processes, as a BPF program. This filter also stops a
-  /// build from creating user namespaces or outliving asaman. Apply it only after the sandbox is
-  /// set up.
+  /// Returns the seccomp filter for build processes, as a BPF program. Apply it only after the
+  /// sandbox is set up.
+  ///
+  /// It is stricter than the filter for asaman's own process: it also stops a build from creating
+  /// user namespaces, and from running on after asaman exits.
   static byte[] compileForSandbox() {
     return new SeccompFilter(SyscallTable.forHost(), /* insideSandbox= */ true).bytes();
   }

@@ -87,8 +87,8 @@ public record SystemLibraryInspector(ProgramRunner programRunner) {
     return programRunner.toHostPath(Path.of(path));
   }
 
-  /// Resolves the symlinks in a library's path on the host. For a separate root file system,
-  /// [#toHostPath] has already resolved them.
+  /// Resolves the symlinks in a library's path. A path inside a separate root file system is
+  /// returned unchanged, because [#toHostPath] has already resolved its symlinks.
   private Path resolveSymlinks(Path file) {
     // toRealPath fails for a missing file, so keep the original path in that case.
     return programRunner.isHost()

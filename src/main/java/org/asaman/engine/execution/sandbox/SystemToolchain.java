@@ -16,15 +16,15 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
 
-/// Identifies the system's compilers and libraries that a native build uses.
+/// Identifies the system's compilers and libraries, which are used to build native code.
 ///
-/// @param rustSysroot the folder where Rust is installed. Sandboxes expose it and append its `bin`
-///   folder to PATH
+/// @param rustSysroot the folder where Rust is installed. Sandboxed builds can read this folder,
+///   and get its `bin` subfolder appended to PATH
 /// @param fingerprint text that lists the versions of the compilers, linker, libc, JDKs and `-dev`
 ///   packages
 public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
-  /// The value for builds that use their own root file system instead of the host's compilers. The
-  /// fingerprint is empty, because the build's cache key already includes a hash of that file
+  /// An empty toolchain, for builds that get their compilers from their own root file system. It
+  /// needs no fingerprint, because the build's cache key already includes a hash of that file
   /// system.
   public static final SystemToolchain NONE = new SystemToolchain(Optional.empty(), "");
 
@@ -89,8 +89,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               PACKAGE_LIST_COMMANDS.stream())
           .toList();
 
-  /// Labels for the fingerprint lines that `getconf` and `sh` print. By default, a line is labeled
-  /// with its program's name, as in `cc: VERSION`.
+  /// Maps a command to the label that precedes its output in the fingerprint, as in `libc:
+  /// VERSION`. The default label is the program's name, as in `cc: VERSION`.
   private static final Map<List<String>, String> FINGERPRINT_LABELS =
       Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 

@@ -20,8 +20,8 @@ import org.asaman.formats.requirements.ShellTokenizer;
 ///   to run only the host's programs
 record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean trustsSystem)
     implements Sandbox {
-  /// The mount point for the build's root directory. The choice has nothing to do with terminals:
-  /// `/dev/pts` is just a directory that contains no other mount points.
+  /// The mount point for the build's root directory. `/dev/pts` was chosen only because it has no
+  /// other mount points below it.
   private static final String CHROOT_DIRECTORY = "/dev/pts";
 
   @Override
@@ -83,10 +83,11 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
         + "\n";
   }
 
-  /// Returns a shell script that mounts the host's system directories. Later setup steps need
-  /// trusted programs, so they must not run any from the build's root file system.
+  /// Returns a shell script that mounts the host's system directories. The rest of the sandbox
+  /// setup must run its programs from these directories, because the build's root file system is
+  /// untrusted.
   ///
-  /// After the script, `$R` is the directory that will become the build's `/`.
+  /// The script sets the shell variable `R` to the directory that will become the build's `/`.
   private static String outerRootScript(UnaryOperator<Path> toAccessiblePath) {
     return "mount -t tmpfs -o mode=0755 tmpfs \"$R\"\n"
         + systemMountsScript(SandboxSystemMounts.forHost(List.of()), toAccessiblePath)
@@ -157,15 +158,15 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
 
   /// Returns the shell script that finishes the sandbox setup.
   ///
-  /// The script first sets the host name. Only the host's root user can do that through `/proc`, so
-  /// the `hostname` command is the fallback.
+  /// The script first sets the sandbox's hostname by writing to `/proc`. That works only for the
+  /// machine's real root user, so the `hostname` command is the fallback.
   ///
-  /// It then unmounts the host's file system and prepares a chroot. Inside a chroot, the build
-  /// cannot create a user namespace, which would give it mount and network privileges.
+  /// The script then unmounts the host's file system and prepares a chroot. Linux forbids new user
+  /// namespaces inside a chroot, so the build cannot use one to gain mount and network privileges.
   ///
-  /// Finally, it remounts everything read-only, except `/tmp` and `/dev/*`. Other mount options are
-  /// kept, because removing them requires privileges. The script fails if any mount that is still
-  /// accessible cannot be remounted.
+  /// Finally, the script makes every mount read-only, except `/tmp` and `/dev/*`. Each mount keeps
+  /// its other options, because removing them requires privileges. The script fails if an
+  /// accessible mount cannot be made read-only.
   private String pivotRootScript() {
     return """
     (echo "$N" > /proc/sys/kernel/hostname) 2>/dev/null || hostname "$N"

@@ -35,8 +35,8 @@ public final class CacheCleaner {
 
   private static final Duration SIZE_CHECK_INTERVAL = Duration.ofDays(1);
 
-  /// How long backups of user files ([CacheStore#backUp]) are protected from automatic eviction.
-  /// During this time they also do not count toward the cache's size limit.
+  /// How long backups of user files ([DiskCacheStore#backUp]) are protected from automatic
+  /// eviction. During this time they also do not count toward the cache's size limit.
   private static final Duration BACKUP_LIFETIME = Duration.ofDays(30);
 
   /// The cache folders to clean, each with the nesting depth of its entries. For example, `cas` has
@@ -52,7 +52,7 @@ public final class CacheCleaner {
     ENTRY_DEPTH_BY_SECTION.put("trees", 1);
     ENTRY_DEPTH_BY_SECTION.put("roots", 1);
     ENTRY_DEPTH_BY_SECTION.put("git", 1);
-    ENTRY_DEPTH_BY_SECTION.put(CacheStore.BACKUP_FOLDER, 1);
+    ENTRY_DEPTH_BY_SECTION.put(DiskCacheStore.BACKUP_FOLDER, 1);
   }
 
   private final Path root;
@@ -61,8 +61,10 @@ public final class CacheCleaner {
   private final CacheUsageTracker usageTracker;
   private final boolean currentRunFinished;
 
-  /// @param currentRunFinished true if this process no longer needs the cache. The cleaner may then
-  ///   also evict the entries that this process used
+  /// Creates a cleaner for the cache in `root`.
+  ///
+  /// @param currentRunFinished true if this process has finished using the cache, so that the
+  ///   entries it used may be evicted too
   CacheCleaner(
       Path root,
       PerRunTempDirectory tempDirectory,
@@ -129,8 +131,8 @@ public final class CacheCleaner {
     Instant now = Instant.now();
     Instant lastChecked = Files.getLastModifiedTime(limitFile).toInstant();
     if (lastChecked.isBefore(now.minus(SIZE_CHECK_INTERVAL)) || lastChecked.isAfter(now)) {
-      // Update the time of the last size check before pruning, so that concurrent asaman processes
-      // do not prune too.
+      // Record the time of this size check first, so that other asaman processes do not start
+      // pruning at the same time.
       Files.setLastModifiedTime(limitFile, FileTime.from(now));
       var _ =
           prune(Duration.between(Instant.EPOCH, now), readSizeLimit(), now.minus(BACKUP_LIFETIME));
@@ -173,7 +175,7 @@ public final class CacheCleaner {
     for (String section : ENTRY_DEPTH_BY_SECTION.keySet()) {
       entries.addAll(listEntries(section));
     }
-    Path backupFolder = root.resolve(CacheStore.BACKUP_FOLDER);
+    Path backupFolder = root.resolve(DiskCacheStore.BACKUP_FOLDER);
     entries.removeIf(
         entry -> entry.path().startsWith(backupFolder) && entry.lastUsed().isAfter(backupCutoff));
     entries.sort(Comparator.comparing(CacheEntry::lastUsed));
@@ -188,8 +190,8 @@ public final class CacheCleaner {
   /// Removes entries in list order until `condition` is false, and returns the removed entries.
   /// Skips entries that a running process uses.
   ///
-  /// While holding the cache lock, this only moves entries to a trash folder. The slow deletion
-  /// happens afterwards, so that it blocks no other process.
+  /// Deleting is slow, and must not block other processes. Entries are therefore first moved to a
+  /// trash folder, which is deleted after the cache is unlocked.
   private List<CacheEntry> removeWhile(List<CacheEntry> entries, RemovalCondition condition)
       throws IOException {
     List<CacheEntry> removedEntries = new ArrayList<>();
@@ -224,8 +226,8 @@ public final class CacheCleaner {
     if (oldestRunStart.isEmpty()) {
       return Instant.MAX;
     }
-    // If a process appears to have started in the future, the system clock was changed. Timestamps
-    // are then unreliable, so treat every cache entry as in use.
+    // A start time in the future means that the system clock was changed. Timestamps are then
+    // unreliable, so use `Instant.EPOCH`, which makes every cache entry count as in use.
     Instant startTime =
         oldestRunStart.get().isAfter(Instant.now()) ? Instant.EPOCH : oldestRunStart.get();
     return startTime.minus(CacheUsageTracker.UPDATE_INTERVAL);
@@ -245,8 +247,10 @@ public final class CacheCleaner {
     }
   }
 
-  /// Deletes every blob whose hash does not match its file name. Extracted folders cannot be
-  /// checked that way, so all that are not in use are deleted. Later runs recreate what they need.
+  /// Deletes cache entries that may be corrupt. Later runs recreate the entries that they need.
+  ///
+  /// A blob is deleted if its hash differs from its file name. Cached folders cannot be checked
+  /// that way, so every folder is deleted unless it is in use.
   public RepairResult repair() throws IOException {
     int corruptFiles = 0;
     for (CacheEntry entry : listEntries("cas")) {
@@ -308,8 +312,8 @@ public final class CacheCleaner {
     return size;
   }
 
-  /// Estimates a file's disk usage by rounding its size up to whole blocks. Hard links split the
-  /// total, so that the file is counted once: with two links, each counts half.
+  /// Estimates a file's disk usage by rounding its size up to whole blocks. The result is divided
+  /// by the number of hard links, so that a sum over all links counts the file only once.
   private static long bytesOnDisk(EntryAttributes attributes) {
     return (attributes.size() + BLOCK_BYTES - 1)
         / BLOCK_BYTES

@@ -26,22 +26,22 @@ import org.asaman.formats.problem.AsamanException;
 /// unchanged.
 ///
 /// @param cacheStore empty to disable caching
-public record FileDependentResultCache(Optional<CacheStore> cacheStore) {
+public record FileDependentResultCache(Optional<DiskCacheStore> cacheStore) {
   /// The `stat` fields that are compared to detect a modified or replaced file. Size and mtime can
   /// be faked, but ctime, inode and device cannot.
   private static final String FINGERPRINT_ATTRIBUTES = "unix:size,lastModifiedTime,ctime,ino,dev";
 
   /// A program's output, and the files that the output depends on.
   ///
-  /// The output stays cached until one of these files is created, changed or deleted. If
-  /// `inputFiles` is empty, the output is not cached.
+  /// @param inputFiles the files whose creation, modification or deletion invalidates the cached
+  ///   output. If no files are given, the output is not cached
   public record ProgramOutput(String text, Optional<List<Path>> inputFiles) {}
 
   public static FileDependentResultCache disabled() {
     return new FileDependentResultCache(Optional.empty());
   }
 
-  public static FileDependentResultCache backedBy(CacheStore store) {
+  public static FileDependentResultCache backedBy(DiskCacheStore store) {
     return new FileDependentResultCache(Optional.of(store));
   }
 
@@ -61,7 +61,7 @@ public record FileDependentResultCache(Optional<CacheStore> cacheStore) {
 
   /// Copies a regular file into `store`, and returns its digest. If the file is known to be
   /// unchanged and is already stored, it is not read.
-  public static Digest put(Path file, CacheStore store) {
+  public static Digest put(Path file, DiskCacheStore store) {
     try {
       Optional<Digest> key = Files.isSymbolicLink(file) ? Optional.empty() : fingerprint(file);
       return key.flatMap(store::findDigest).filter(store::has).orElseGet(() -> store.putFile(file));

@@ -15,8 +15,9 @@ import org.asaman.formats.digest.Digest;
 /// Caches the digests of files. A file is hashed again only if its size, mtime or ctime has
 /// changed.
 ///
-/// The cache is keyed by inode, so all hard links to a file share one entry. Creating a hard link
-/// changes the ctime, which would otherwise invalidate a separate entry for every link.
+/// The cache is keyed by inode, so all hard links to a file share one entry. If it were keyed by
+/// path, each new hard link would invalidate the entries of all other links, because linking
+/// changes the file's ctime.
 public final class FileDigestCache {
   /// When there are more entries than this, [#save] drops those that the current run has not used.
   private static final int MAX_ENTRIES = 100_000;
@@ -24,7 +25,7 @@ public final class FileDigestCache {
   private static final int HASH_CHARS = 64;
   private static final int ENTRY_BYTES = 4 * Long.BYTES + HASH_CHARS;
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Digest key;
   private final Map<Long, Entry> entries = new HashMap<>();
   private final Set<Long> usedInodes = new HashSet<>();
@@ -33,9 +34,10 @@ public final class FileDigestCache {
 
   private record Entry(long mtime, long ctime, Digest digest) {}
 
-  /// Opens the digest cache with the given name. Use the same name for folders that share
-  /// hard-linked files, so that each file is hashed only once.
-  public FileDigestCache(CacheStore store, String name) {
+  /// Opens the digest cache with the given name. Digests are stored by inode. If several folders
+  /// have hard links to the same files, use one cache name for all of them, so that each file is
+  /// hashed only once.
+  public FileDigestCache(DiskCacheStore store, String name) {
     this.store = store;
     this.key = Digest.ofLines("file digests 1", name);
   }

@@ -10,7 +10,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class JsonCache {
   private JsonCache() {}
 
-  public static <T> Optional<T> find(CacheStore store, Digest key, Class<T> type) {
+  public static <T> Optional<T> find(DiskCacheStore store, Digest key, Class<T> type) {
     try {
       return store.findValue(key).map(bytes -> JsonMapper.shared().readValue(bytes, type));
     } catch (JacksonException _) {
@@ -19,13 +19,13 @@ public final class JsonCache {
     }
   }
 
-  public static <T> T put(CacheStore store, Digest key, T value) {
+  public static <T> T put(DiskCacheStore store, Digest key, T value) {
     store.putValue(key, JsonMapper.shared().writeValueAsBytes(value));
     return value;
   }
 
   public static <T> T getOrCompute(
-      CacheStore store, Digest key, Class<T> type, Supplier<T> supplier) {
+      DiskCacheStore store, Digest key, Class<T> type, Supplier<T> supplier) {
     return find(store, key, type).orElseGet(() -> put(store, key, supplier.get()));
   }
 }

@@ -28,8 +28,8 @@ import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.DirectoryLister;
 
-/// The temporary folder of one asaman run. The run holds a file lock on `<folder>.lock`. A folder
-/// whose file is unlocked was left by a killed run, so later runs delete it.
+/// The temporary folder of one asaman run. The run holds a file lock on `<folder>.lock`. If a later
+/// run finds that file unlocked, it knows that the owner was killed, and deletes the folder.
 ///
 /// Never open a `.lock` file that this process has already locked. On POSIX, closing the second
 /// descriptor would release the lock.
@@ -74,8 +74,8 @@ final class PerRunTempDirectory implements AutoCloseable {
     return folder.resolveSibling(folder.getFileName() + LOCK_SUFFIX);
   }
 
-  /// Deletes the temporary folders that killed asaman processes left behind. A folder that cannot
-  /// be deleted is skipped.
+  /// Deletes the temporary folders of asaman processes that were killed. A folder that cannot be
+  /// deleted is skipped.
   private static void deleteAbandoned(Path parent) throws IOException {
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
     for (Path lockFile : DirectoryLister.globUntracked(parent, "*" + LOCK_SUFFIX)) {
@@ -90,10 +90,11 @@ final class PerRunTempDirectory implements AutoCloseable {
     }
   }
 
-  /// Returns `@HOSTNAME`, or an empty string if the host name is unknown.
+  /// Returns `@HOSTNAME`, or an empty string if the host name is unknown. This suffix shows which
+  /// machine created a temporary folder.
   ///
-  /// This suffix shows which machine created a temporary folder. Cleanup keeps other machines'
-  /// recent folders, because file locks are unreliable on network file systems.
+  /// Cleanup uses a file lock to tell whether a folder is still in use. Such locks are unreliable
+  /// on network file systems, so cleanup always keeps the recent folders of other machines.
   private static String readHostSuffix() {
     return ExceptionTranslator.tryRead(
             () -> "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip())

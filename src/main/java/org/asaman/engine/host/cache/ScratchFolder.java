@@ -3,7 +3,7 @@ package org.asaman.engine.host.cache;
 import java.nio.file.Path;
 
 /// A temporary folder inside the cache that is deleted on [#close].
-public record ScratchFolder(CacheStore store, Path path) implements AutoCloseable {
+public record ScratchFolder(DiskCacheStore store, Path path) implements AutoCloseable {
   public Path resolve(String name) {
     return path.resolve(name);
   }

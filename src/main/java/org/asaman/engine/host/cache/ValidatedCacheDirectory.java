@@ -21,8 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 /// write to it, so other users cannot forge build results.
 ///
 /// @param root the cache directory, with symlinks resolved
-/// @param unsafeAncestor a parent folder that other users can modify, to show in a warning. Always
-///   empty unless the cache was just created
+/// @param unsafeAncestor a parent folder to warn about, because other users can modify it. asaman
+///   looks for such a folder only when it creates the cache
 record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   /// The standard marker that tells backup tools to skip a directory. See
   /// <https://bford.info/cachedir/>.
@@ -43,7 +43,8 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   private static final Set<String> IGNORED_NAMES = Set.of("lost+found", ".gitkeep");
 
   private static final List<String> SECTIONS =
-      List.of("ac", "cas", "git", "logs", "roots", CacheStore.BACKUP_FOLDER, "tmp", "trees", "uv");
+      List.of(
+          "ac", "cas", "git", "logs", "roots", DiskCacheStore.BACKUP_FOLDER, "tmp", "trees", "uv");
 
   /// Validates an existing cache directory, or initializes a missing or empty one. Throws for any
   /// other folder.
@@ -110,12 +111,14 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
     }
   }
 
-  /// Returns true if an old version of asaman used this folder as its cache. That version created
-  /// its subfolders on demand, so any of these signs is enough:
+  /// Returns true if an old version of asaman used this folder as its cache. The current version
+  /// then keeps its own cache in the subfolder `v2`.
   ///
-  /// - The folder has at least two of the subfolders `ac`, `cas` and `tmp`.
-  /// - The folder has only an empty `tmp`, and possibly `v2`.
-  /// - The folder has a cache in `v2`. asaman creates `v2` only when it finds an old cache.
+  /// The old version created subfolders on demand, so some may be missing. Any of these signs is
+  /// enough:
+  /// - At least two of the subfolders `ac`, `cas` and `tmp` exist.
+  /// - Apart from `v2`, there is only an empty `tmp`.
+  /// - `v2` holds a cache, which means that an earlier run found an old cache here.
   private static boolean isLegacyCache(Path root) throws IOException {
     Path tmp = root.resolve("tmp");
     return Stream.of("ac", "cas", "tmp").map(root::resolve).filter(Files::isDirectory).count() > 1

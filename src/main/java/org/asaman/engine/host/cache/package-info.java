@@ -2,5 +2,5 @@
 /// and each run's temporary files. Several processes can share it, and the least recently used
 /// entries are evicted when it exceeds its size limit.
 ///
-/// Start at [CacheStore].
+/// Start at [DiskCacheStore].
 package org.asaman.engine.host.cache;

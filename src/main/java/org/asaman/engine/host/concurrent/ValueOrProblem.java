@@ -14,11 +14,10 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
     T run() throws InterruptedException;
   }
 
-  /// Runs `step`, and returns either its value or its error. Only [AsamanException] and
-  /// [OutOfMemoryError] are caught, because a bug or an interrupt must stop more than this one
-  /// step.
+  /// Runs `step`, and returns either its value or its error. Catches only [AsamanException] and
+  /// [OutOfMemoryError]. Bugs and interrupts propagate, because they must stop the caller too.
   ///
-  /// @param subject the name under which a failure is reported to the listener, such as `numpy 2.0`
+  /// @param subject the name to show if the step fails, such as `numpy 2.0`
   public static <T> ValueOrProblem<T> capture(
       String subject, ProgressListener listener, Step<T> step) throws InterruptedException {
     try {

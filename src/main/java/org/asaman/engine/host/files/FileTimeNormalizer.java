@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 /// Python module gets the mtime recorded in its `.pyc` file. Python would otherwise ignore the
 /// bytecode as stale.
 public final class FileTimeNormalizer {
-  /// asaman's default `SOURCE_DATE_EPOCH`. With this mtime, files that a build backend copies from
-  /// its environment are not newer than `SOURCE_DATE_EPOCH`.
+  /// The mtime to give files, which equals asaman's default `SOURCE_DATE_EPOCH`. A build backend
+  /// may copy files from its environment, and those files should not be newer than
+  /// `SOURCE_DATE_EPOCH`.
   private static final FileTime FIXED_MTIME = FileTime.from(Instant.ofEpochSecond(1_309_379_017));
 
   /// Matches a name such as `module.cpython-311.pyc`, and captures the module name.

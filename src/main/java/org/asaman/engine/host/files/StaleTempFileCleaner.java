@@ -12,9 +12,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 
 /// Removes the `.asaman-UUID` temporary files that a killed process left behind.
 ///
-/// This is safe in a shared folder. Files are never opened, so an attacker's named pipe cannot
-/// cause a hang. Only `.asaman-UUID` names are deleted, so an attacker's symlink cannot cause the
-/// loss of other files.
+/// The cleaner is safe to use in a folder that an attacker can write to:
+/// - It never opens a file, so a named pipe cannot make it hang.
+/// - Even if a symlink leads it to another folder, it deletes only files named `.asaman-UUID`.
 public final class StaleTempFileCleaner {
   /// A temporary file that has not changed for this long is considered abandoned.
   private static final Duration STALE_AFTER = Duration.ofSeconds(2);

@@ -24,8 +24,9 @@ public final class UnixFileOwnership {
 
   private UnixFileOwnership() {}
 
-  /// Reads the asaman configuration for a file such as `requirements.txt`. Throws if another user
-  /// may have planted the configuration file, which is possible in shared folders such as `/tmp`.
+  /// Reads the asaman configuration that applies to `userPath`, an input file such as
+  /// `requirements.txt`. Throws if another user may have planted the configuration file, which is
+  /// possible in shared folders such as `/tmp`.
   public static ProjectConfig readConfigBeside(Path userPath) {
     return ConfigReader.readForInput(userPath, configFile -> requireTrusted(configFile, userPath));
   }
@@ -52,8 +53,9 @@ public final class UnixFileOwnership {
   /// Throws if another user may have planted `file`. The trusted owners are the current user, root
   /// and the owner of `userPath`.
   ///
-  /// Only shared folders with the sticky bit, such as `/tmp`, are checked. Teams use shared folders
-  /// without that bit to work together, and an attacker there could replace `userPath` anyway.
+  /// The check applies only inside shared folders with the sticky bit, such as `/tmp`. Other shared
+  /// folders are exempt, because teams use them to work together. A check would not help there
+  /// anyway: an attacker could replace `userPath` itself.
   ///
   /// @param file a file that asaman found by itself, such as `/tmp/asaman.toml`
   /// @param userPath the path that the user passed, such as `/tmp/requirements.txt`

@@ -74,9 +74,10 @@ public record UnixFileStat(int mode, long inode, long size, long mtime, long cti
     return (mode & READ_AND_EXECUTE) == (isDirectory() || isExecutable() ? READ_AND_EXECUTE : READ);
   }
 
-  /// Returns true if the ctime can be used to detect the next change to the file. Returns false if
-  /// the file was just modified and timestamps have only whole seconds, because the next change
-  /// could get the same ctime.
+  /// Returns true if the next change to the file is sure to change its ctime.
+  ///
+  /// Some file systems store only whole seconds. There, a file that was just modified could be
+  /// modified again and keep the same ctime.
   public boolean hasReliableCtime() {
     Instant changeTime = Instant.EPOCH.plusNanos(ctime);
     return ctime != 0

@@ -21,11 +21,11 @@ import java.util.function.Predicate;
 /// A subprocess to run to completion. On timeout or interrupt, the process and all its descendants
 /// are killed.
 ///
-/// A sandboxed process dies when the OS thread that started it exits. Each process therefore gets
-/// its own platform thread, which waits for it.
+/// A sandboxed process dies when the OS thread that started it exits. Each process is therefore
+/// started by its own platform thread, which lives until the process ends.
 ///
-/// @param environment the variables of the process. None are inherited, except those that every
-///   Windows program needs
+/// @param environment the environment variables to set. The process inherits no others, except
+///   those that every Windows program needs
 /// @param input the text to write to stdin
 public record ChildProcess(
     List<String> command,
@@ -147,8 +147,9 @@ public record ChildProcess(
 
   /// Sleeps for a second if `exitCode` shows that a child process was killed by Ctrl-C.
   ///
-  /// Ctrl-C reaches child processes before asaman interrupts its own threads. The sleep lets that
-  /// interrupt arrive, so that the user sees a cancellation instead of a failed command.
+  /// On Ctrl-C, asaman interrupts its own threads, but child processes get the signal first.
+  /// Waiting for the thread interrupt lets asaman report a cancellation instead of a failed
+  /// command.
   public static void awaitInterruptIfSigint(int exitCode) throws InterruptedException {
     if (exitCode == SIGINT_EXIT_CODE) {
       Thread.sleep(Duration.ofSeconds(1));
@@ -215,20 +216,20 @@ public record ChildProcess(
 
   /// Kills a process and its descendants, and waits uninterruptibly for the process to exit.
   ///
-  /// Kills the descendants first, and gives `process` a few seconds to exit by itself. A sandbox
-  /// exits by itself only when everything inside it has stopped, so waiting ensures that nothing
-  /// survives.
+  /// The descendants are killed first. The process then gets a few seconds to exit by itself before
+  /// it is killed too. This matters for a sandbox process: its own exit confirms that everything
+  /// inside the sandbox has stopped.
   public static void killTree(Process process) {
     boolean interrupted = false;
     long deadline = System.nanoTime() + KILL_GRACE_PERIOD.toNanos();
     for (boolean isFirstPass = true; process.isAlive(); isFirstPass = false) {
       List<ProcessHandle> descendants = process.descendants().toList();
-      // Kill children before their parents. If each new process forks another one, this gives the
-      // newest process the least time to fork.
+      // Kill children before their parents. In an endless chain of forks, the newest process must
+      // be killed quickly, before it forks again.
       for (ProcessHandle descendant : descendants.reversed()) {
         if (!descendant.destroyForcibly() && descendant.isAlive()) {
-          // We may not kill this descendant, because it runs as another user. Send SIGTERM to the
-          // top-level process instead, so that it stops its children.
+          // We lack permission to kill this descendant, because it runs as another user. Send
+          // SIGTERM to the top-level process instead, which then stops its own children.
           process.toHandle().destroy();
         }
       }

@@ -27,8 +27,9 @@ public interface ProgramRunner {
   /// Runs a program on the host or in a container, and waits for it to exit. Containers ignore the
   /// working directory set in `process`.
   ///
-  /// A container works on a copy of each writable mount, and that copy replaces the original folder
-  /// afterwards. Writable mounts must therefore come from `CacheStore.createTempFolder`.
+  /// Each writable mount must be a temporary folder from `CacheStore.createTempFolder`. A container
+  /// works on a copy of the folder. Afterwards, the original is deleted and the copy is moved into
+  /// its place.
   default ChildProcess.ProcessResult run(ChildProcess process, List<Mount> mounts)
       throws IOException, TimeoutException {
     return process.run();
@@ -52,10 +53,10 @@ public interface ProgramRunner {
     return hostEnvironment;
   }
 
-  /// Returns a cache key for the content of the container's root file system.
+  /// Returns a cache key for the content of the root file system that programs run in.
   ///
-  /// Returns `""` if programs run directly on the host. Callers must then hash the host files that
-  /// they use.
+  /// Returns `""` if programs run directly on the host. In that case, callers must hash the
+  /// relevant host files themselves.
   default String fingerprint() {
     return "";
   }

@@ -24,10 +24,11 @@ public final class RequestResponseProcessPool {
   private final Semaphore permits;
   private final Deque<IdleWorker> idleWorkers = new ConcurrentLinkedDeque<>();
 
-  /// A worker process to start, with callbacks for a service that it depends on, such as a local
-  /// HTTP proxy.
+  /// Describes how to run a worker process. A worker may depend on a service, such as a local HTTP
+  /// proxy.
   ///
-  /// @param program the worker's command. Its timeout applies to each request
+  /// @param program the command that starts the worker. Its timeout applies to each request
+  ///   separately
   /// @param serviceFailure returns the service's error, if any
   /// @param stopService shuts down the service after the worker has stopped
   public record WorkerSpec(

@@ -23,8 +23,8 @@ public final class WorkerProcessPool {
 
   /// A worker that is waiting for its next task.
   ///
-  /// @param idleSinceNanos when the worker became idle. The idle timer stops the worker only if
-  ///   this value is unchanged, which shows that no task ran in the meantime
+  /// @param idleSinceNanos when the worker became idle. This distinguishes the worker's idle
+  ///   periods, so that the timeout of an earlier period cannot stop the worker
   private record IdleWorker(Worker worker, long idleSinceNanos) {}
 
   private record Worker(Process process, ShutdownHook shutdownHook) {

@@ -18,12 +18,13 @@ import org.asaman.formats.problem.MachineSetupException;
 
 /// Chooses the credentials for each HTTP request.
 ///
-/// The credentials for a configured index or `--find-links` page come from its URL, netrc, keyring
-/// or `uv auth login`. They are sent only to that URL's scheme, host and port.
+/// Credentials for a configured index or `--find-links` URL come from netrc, keyring, `uv auth
+/// login` or the URL itself. They are sent only to that URL's scheme, host and port.
 ///
-/// An index page may link to another host. That host gets netrc credentials only if netrc lists it
-/// by name, and only over HTTPS on port 443. It can also get credentials that are in the link
-/// itself, or that `uv auth login` saved for it.
+/// If an index page links to another host, that host can receive:
+/// - credentials in the link itself
+/// - credentials that `uv auth login` saved for that host
+/// - credentials from a netrc entry that names that host, but only over HTTPS on port 443
 public final class CredentialProvider {
   private static final int HTTPS_PORT = 443;
 
@@ -122,10 +123,11 @@ public final class CredentialProvider {
     return configuredUrlsFor(page).findFirst().orElse(page);
   }
 
-  /// Loads credentials from `uv auth login` or the keyring, for later calls to [#authorization].
+  /// Loads the credentials for `url` that were saved by `uv auth login` or in the keyring. Later
+  /// calls to [#authorization] use them.
   ///
-  /// The keyring is queried only if `authRequired` is true, or if the index URL has a user name but
-  /// no password.
+  /// The keyring is queried only if `authRequired` is true, or if the configured index URL has a
+  /// user name but no password.
   public void loadStoredCredentials(URI url, boolean authRequired) {
     if (indexSelector.authPolicyFor(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
       originsRequiringAuth.add(Urls.origin(url));

@@ -58,7 +58,8 @@ public final class ResponseBodyStream extends BulkReadInputStream {
     return count;
   }
 
-  /// Aborts the request, because closing HttpClient's stream would download the rest of the body.
+  /// Aborts the HTTP request instead of closing the underlying stream. Closing that stream would
+  /// make HttpClient download the rest of the body.
   @Override
   public void close() {
     abort.run();

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.io.input.BoundedInputStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
@@ -42,12 +42,12 @@ public final class CondaChannelClient {
 
   private final URI channelUrl;
   private final IndexHttpClient httpClient;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final ProgressListener listener;
   private final ComputeOnceMap<String, Optional<Digest>> indexFiles = new ComputeOnceMap<>();
 
-  /// The remote URLs of conda's per-package metadata files ("shards"). Each key is the URL path
-  /// under which asaman's local HTTP proxy serves those files.
+  /// Maps a folder path on asaman's local HTTP proxy to the remote URL that it stands for. These
+  /// folders hold "shards", which are conda's per-package metadata files.
   private final Map<String, URI> upstreamShardUrls = new ConcurrentHashMap<>();
 
   /// A cached conda metadata file, such as `repodata.json`. Do not rename these fields: they are
@@ -69,7 +69,7 @@ public final class CondaChannelClient {
       boolean isMirror,
       IndexConfiguration networkSettings,
       Map<String, String> environment,
-      CacheStore store,
+      DiskCacheStore store,
       ProgressListener listener) {
     try {
       this.channelUrl = Urls.parse(channelUrl.replaceFirst("/*$", "/"));
@@ -150,9 +150,9 @@ public final class CondaChannelClient {
             return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
           }
 
-          // 304 means that the cached copy is current. Some mirrors answer 400, 403, 405 or 501
-          // instead of 404. Accept these as "not found" for optional files such as
-          // repodata.json.zst.
+          // Status 304 means that the cached copy is current. For optional files such as
+          // repodata.json.zst, treat 400, 403, 405 and 501 as "not found", because some mirrors
+          // send them instead of 404.
           @Override
           public boolean handlesStatus(int status) {
             return (status == 304 && cachedEntry.isPresent())
@@ -229,8 +229,8 @@ public final class CondaChannelClient {
   }
 
   /// Rewrites a conda channel's index so that its per-package metadata files (shards) are fetched
-  /// through asaman's local proxy. Given an absolute shard URL, the conda solver would bypass the
-  /// proxy and send no credentials.
+  /// through asaman's local proxy. If the index kept an absolute URL for the shards, the conda
+  /// solver would request them directly, without credentials.
   ///
   /// @return the digest of the resulting index
   private Digest routeShardsThroughProxy(String path, Digest digest) {

@@ -18,7 +18,7 @@ import org.asaman.formats.requirements.ProjectName;
 public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexes) {
   public static final PackageIndexSelector NONE = new PackageIndexSelector(List.of());
 
-  /// Returns the indexes that the settings explicitly assign a package to, as in
+  /// Returns the indexes that the user explicitly chose for this package, for example in
   /// `[tool.uv.sources]`.
   public List<IndexUrl> pinnedIndexes(ProjectName name) {
     return indexesMatching(configuredIndex -> configuredIndex.pins(name));

@@ -59,8 +59,8 @@ public record PackageManagerConfigReader(
         : table.isArrayOfTables(key) ? table.tables(key) : List.of();
   }
 
-  /// Returns the normalized names of the dependencies that are assigned to the index `indexName`.
-  /// For example, `foo = { source = "internal" }` assigns foo to the index `internal`.
+  /// Returns the normalized names of the packages that are pinned to the given index. For example,
+  /// `foo = { source = "internal" }` pins `foo` to the index named `internal`.
   ///
   /// @param key the TOML key that holds the index name, such as `source`
   public List<String> findPinnedPackages(

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockReader;
@@ -36,15 +36,16 @@ public final class OfflineBundle {
 
   private OfflineBundle() {}
 
-  /// Writes an offline bundle (a tar archive of `lock` and `files`) to `target`, atomically.
+  /// Atomically writes an offline bundle to `target`. The bundle is a tar archive that holds the
+  /// build lock file and the given files.
   ///
-  /// @param files maps each path in the archive to the digest of its content in `store`
+  /// @param files maps each path in the archive to the digest of a cached file
   public static void write(
       Path target,
       BuildLock lock,
       SortedMap<String, Digest> files,
       long mtimeSeconds,
-      CacheStore store) {
+      DiskCacheStore store) {
     SortedMap<String, Item> members = new TreeMap<>();
     files.forEach((name, digest) -> members.put(name, new Item.File(store.verifiedPath(digest))));
     Digest lockDigest = store.putText(BuildLockWriter.renderPortable(lock));
@@ -59,7 +60,7 @@ public final class OfflineBundle {
 
   /// Copies a bundle's files into the cache, and returns its build lock. Throws if the lock or a
   /// required sdist is missing.
-  public static BuildLock importIntoCache(Path bundle, CacheStore store) {
+  public static BuildLock importIntoCache(Path bundle, DiskCacheStore store) {
     CacheImporter importer = new CacheImporter(bundle, store);
     SourceArchiveReader.readTar(bundle, LIMITS, importer);
     String displayName = bundle + ": " + LOCK_FILE_NAME;
@@ -89,11 +90,11 @@ public final class OfflineBundle {
 
   private static final class CacheImporter implements ArchiveMemberSink {
     private final Path bundle;
-    private final CacheStore store;
+    private final DiskCacheStore store;
     private final Set<String> hashes = new HashSet<>();
     private Optional<Digest> lockDigest = Optional.empty();
 
-    CacheImporter(Path bundle, CacheStore store) {
+    CacheImporter(Path bundle, DiskCacheStore store) {
       this.bundle = bundle;
       this.store = store;
     }

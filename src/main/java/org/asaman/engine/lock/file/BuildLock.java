@@ -47,7 +47,7 @@ public record BuildLock(
     SortedMap<Release, LockedBuildRequirement> requirements,
     Optional<PinnedToolchain> toolchain,
     List<DistributionFile> publishedWheels) {
-  /// Creates a lock without a pinned toolchain, whose builds use the system's compilers.
+  /// Creates a `BuildLock` that pins no toolchain. Builds then use the system's compilers.
   public BuildLock(
       LockedInterpreter interpreter,
       boolean fromSource,
@@ -88,8 +88,8 @@ public record BuildLock(
         interpreter, fromSource, retainedPackages, requirements, toolchain, publishedWheels);
   }
 
-  /// Returns the wheel that this lock lists under `only-binary` for a requirement, if any. Such a
-  /// wheel is downloaded instead of built.
+  /// Returns the published wheel that the build lock file pins for a requirement, if any. Such pins
+  /// exist for `only-binary` packages, which are downloaded instead of built.
   public Optional<DistributionFile> findPublishedWheel(RequirementLine requirement) {
     return publishedWheels.stream()
         .filter(wheel ->
@@ -118,9 +118,10 @@ public record BuildLock(
     return Optional.ofNullable(requirements.get(release)).orElseThrow();
   }
 
-  /// Returns the build tools for which the user allows prebuilt wheels. Pass `ALLOWED` to get the
-  /// tools listed in the `--allow-binary` option. Pass `SEED` to get those listed in `--seed`,
-  /// whose prebuilt wheels only break dependency cycles.
+  /// Returns the build tools that may be installed from prebuilt wheels for the given reason.
+  ///
+  /// @param origin `ALLOWED` selects the tools named with `--allow-binary`. `SEED` selects the
+  ///   tools named with `--seed`, which allows a prebuilt wheel only to break a dependency cycle
   public Set<ProjectName> binaryTools(BuildToolWheel.Origin origin) {
     return requirements.values().stream()
         .filter(requirement -> requirement.prebuiltWheelReason().filter(origin::equals).isPresent())
@@ -156,8 +157,8 @@ public record BuildLock(
     return requestedPackages().getFirst();
   }
 
-  /// Returns the pinned Python and base conda packages that every build uses. Returns empty unless
-  /// the lock was created with `--hermetic`.
+  /// Returns the pinned conda packages that every build uses, including Python. Returns empty if
+  /// this build lock was created without `--hermetic`.
   public Optional<PinnedToolchain> hermeticToolchain() {
     return toolchain.filter(pinnedToolchain -> pinnedToolchain.spec().isHermetic());
   }
@@ -233,11 +234,10 @@ public record BuildLock(
     return supportedInterpreters().anyMatch(python -> python.matchesAbiAndPlatform(wheel));
   }
 
-  /// Returns the interpreters that can use this build lock.
+  /// Returns the locked interpreter and its free-threaded variant, such as 3.14 and 3.14t. The
+  /// variant is included because older asaman versions wrote one build lock file for both.
   ///
-  /// A build lock for Python 3.14 also works with the free-threaded 3.14t, because older asaman
-  /// versions wrote one build lock for both. Build locks created with `--hermetic` support only one
-  /// interpreter.
+  /// For a build lock created with `--hermetic`, returns only the locked interpreter.
   private Stream<LockedInterpreter> supportedInterpreters() {
     return Stream.of(
             interpreter,

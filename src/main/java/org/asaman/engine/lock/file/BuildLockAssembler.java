@@ -17,11 +17,13 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Assembles a [BuildLock] from package entries and their locked build requirements.
+/// Assembles the content of a build lock file ([BuildLock]) from packages and their pinned build
+/// requirements.
 public final class BuildLockAssembler {
   private BuildLockAssembler() {}
 
-  /// Creates a build lock for the given packages, leaving out unused build requirements.
+  /// Creates the content of a build lock file for the given packages. Leaves out build requirements
+  /// that no package uses.
   ///
   /// @param seeds the build tools that may be downloaded as wheels to break a dependency cycle
   ///   (`--seed`)
@@ -66,10 +68,11 @@ public final class BuildLockAssembler {
         /* allowedBinaries= */ Set.of());
   }
 
-  /// Returns a copy of the build lock that records which build tools are seeds.
+  /// Returns a copy of `lock` in which the seeds are marked. A seed is a build tool that is
+  /// downloaded as a prebuilt wheel to break a dependency cycle.
   ///
-  /// A seed is a tool that is downloaded as a prebuilt wheel to break a dependency cycle. To become
-  /// a seed, a tool must be passed to `--seed` and be part of a cycle.
+  /// @param seeds the tools that the user passed to `--seed`. Only those that are part of a cycle
+  ///   are marked
   static BuildLock markSeeds(BuildLock lock, Set<ProjectName> seeds) {
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
     SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>(lock.requirements());
@@ -98,8 +101,9 @@ public final class BuildLockAssembler {
       if (cycle.isEmpty()) {
         return problems;
       }
-      // Prefer a tool that needs itself, because no other seed can help that tool. Otherwise
-      // suggest the tool with the fewest build requirements.
+      // Suggest a "seed": a tool to download as a wheel, which breaks the cycle. Prefer a tool that
+      // needs itself to build, because it must be downloaded anyway. Otherwise choose the tool with
+      // the fewest build requirements.
       ProjectName seed =
           Collections.min(
                   cycle,

@@ -69,10 +69,11 @@ public record BuildLockDiff(
           .ifPresent(oldTarget -> diff.diffTarget(oldTarget, target, bundledLibraries));
     }
     oldLock
-        .map(LockOptions::of)
+        .map(BuildLockOptions::of)
         .ifPresent(oldOptions -> {
-          diff.diffOption("Python", oldOptions.pythons(), LockOptions.of(newLock).pythons());
-          diff.diffOption("platform", oldOptions.platforms(), LockOptions.of(newLock).platforms());
+          diff.diffOption("Python", oldOptions.pythons(), BuildLockOptions.of(newLock).pythons());
+          diff.diffOption(
+              "platform", oldOptions.platforms(), BuildLockOptions.of(newLock).platforms());
         });
     return diff;
   }
@@ -110,8 +111,8 @@ public record BuildLockDiff(
               oldLock.toolchain().map(toolchain -> toolchain.with(oldEntry.pins())),
               newLock.toolchain().map(toolchain -> toolchain.with(entry.pins())))) {
         String name = nameOnWheelPlatform(pin.name(), newLock.target().platform());
-        // An unbuilt wheel cannot be inspected, so guess: a well-known library counts as bundled,
-        // unless it belongs to the toolchain that all builds share.
+        // If the wheel has not been built yet, its bundled libraries are unknown. Then assume that
+        // it bundles each well-known library, except those in the toolchain that all builds share.
         boolean isBundled =
             bundledNames
                 .map(names -> names.contains(name))
@@ -137,8 +138,8 @@ public record BuildLockDiff(
   /// Strips the platform suffix from a conda package name: `openssl:linux-aarch64` becomes
   /// `openssl`.
   ///
-  /// When cross-compiling, a package without a suffix is for the build machine and cannot end up in
-  /// the wheel. The result is then an empty string.
+  /// When cross-compiling, returns an empty string for a name without a suffix. Such a package is
+  /// for the build machine, and cannot end up in the wheel.
   private static String nameOnWheelPlatform(String fullName, LinuxTargetPlatform platform) {
     return platform == LinuxTargetPlatform.BUILD_HOST
         ? fullName

@@ -57,8 +57,8 @@ public final class BuildLockFile {
         .toList();
   }
 
-  /// Reads the build lock of a requirements file, if it exists. Throws if an untrusted user owns
-  /// the lock.
+  /// Reads the build lock file that belongs to a requirements file. Returns empty if there is no
+  /// build lock file, and throws if its owner is untrusted.
   public static Optional<MultiTargetBuildLock> read(Path requirements) {
     return read(pathFor(requirements), requirements);
   }
@@ -79,8 +79,10 @@ public final class BuildLockFile {
         file, List.of(MultiTargetBuildLock.class, forUpdate), () -> parse(file, input, forUpdate));
   }
 
-  /// Reads a build lock that may contain git conflict markers. Combines both sides of each
-  /// conflict, and drops the entries that contradict each other.
+  /// Reads a build lock file that is about to be updated.
+  ///
+  /// The file may contain git merge conflicts. The result then has the entries from both sides,
+  /// except those that contradict each other.
   public static Optional<MultiTargetBuildLock> readForUpdate(Path file, Path input) {
     return read(file, input, /* forUpdate= */ true);
   }
@@ -103,21 +105,21 @@ public final class BuildLockFile {
 
   /// Returns the `--extra`, `--group` and `--only-binary` options recorded in a build lock. Returns
   /// the defaults if the file does not exist.
-  public static PackageSelection readSelection(Path file) {
+  public static DependencySelectionOptions readSelection(Path file) {
     return Files.exists(file)
         ? FileAccessTracker.parseCached(
             file,
-            PackageSelection.class,
+            DependencySelectionOptions.class,
             () ->
                 BuildLockHeader.parseSelection(
                     file.toString(), ProjectDependencyFiles.readText(file)))
-        : PackageSelection.DEFAULT;
+        : DependencySelectionOptions.DEFAULT;
   }
 
-  /// Returns the options that a build lock was created with, such as its Python versions. If the
-  /// file is damaged, returns the options that are still readable.
+  /// Returns the options that a build lock file was created with, such as its Python versions.
   ///
-  /// @param lockReader parses the whole file, and throws if it is damaged
+  /// First tries to parse the whole file with `lockReader`. If that fails because the file is
+  /// damaged, recovers the options that are still readable.
   public static BuildLockHeader readHeader(
       Path file, Supplier<Optional<MultiTargetBuildLock>> lockReader) {
     try {
@@ -133,14 +135,15 @@ public final class BuildLockFile {
   /// Converts a build lock to TOML and parses it back, in memory. Paths are resolved as if the TOML
   /// were saved at `file`.
   public static MultiTargetBuildLock roundTrip(
-      MultiTargetBuildLock lock, PackageSelection selection, Path file) {
+      MultiTargetBuildLock lock, DependencySelectionOptions selection, Path file) {
     return BuildLockReader.read(
         file.toString(), render(lock, selection, file), file.toAbsolutePath().resolveSibling(""));
   }
 
   /// Converts a build lock to TOML text, with paths relative to the folder of `file`. Throws if the
   /// text exceeds asaman's size limit for lock files.
-  public static String render(MultiTargetBuildLock lock, PackageSelection selection, Path file) {
+  public static String render(
+      MultiTargetBuildLock lock, DependencySelectionOptions selection, Path file) {
     String text = BuildLockWriter.render(lock, selection, file.toAbsolutePath().resolveSibling(""));
     if (text.getBytes(StandardCharsets.UTF_8).length > TomlTableReader.MAX_LOCK_BYTES) {
       throw AsamanException.badFile(
@@ -151,11 +154,12 @@ public final class BuildLockFile {
     return text;
   }
 
-  /// Writes a lock atomically, unless the file already has the same content apart from its header
-  /// comment.
+  /// Writes a build lock file atomically. Skips the write if the existing file is identical, or
+  /// differs only in its header comment.
   ///
   /// @return true if the file was written
-  public static boolean write(MultiTargetBuildLock lock, PackageSelection selection, Path file) {
+  public static boolean write(
+      MultiTargetBuildLock lock, DependencySelectionOptions selection, Path file) {
     byte[] bytes = render(lock, selection, file).getBytes(StandardCharsets.UTF_8);
     try {
       if (Files.isRegularFile(file)

@@ -23,9 +23,11 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param hermeticSpecs the Python and compiler versions that were requested for `--hermetic`
 ///   builds
 public record BuildLockHeader(
-    PackageSelection selection, Optional<LockOptions> options, List<ToolchainSpec> hermeticSpecs) {
+    DependencySelectionOptions selection,
+    Optional<BuildLockOptions> options,
+    List<ToolchainSpec> hermeticSpecs) {
   static final BuildLockHeader NONE =
-      new BuildLockHeader(PackageSelection.DEFAULT, Optional.empty(), List.of());
+      new BuildLockHeader(DependencySelectionOptions.DEFAULT, Optional.empty(), List.of());
 
   /// Returns true if `text` is a build lock that was created with `--hermetic`. Such a lock has a
   /// line like `spec = "python=3.12"`.
@@ -52,7 +54,7 @@ public record BuildLockHeader(
     };
   }
 
-  static BuildLockHeader recover(PackageSelection selection, String text) {
+  static BuildLockHeader recover(DependencySelectionOptions selection, String text) {
     TomlTableReader root =
         TomlTableReader.parseLeniently("", GitMergeConflictParser.splitSides(text).getFirst());
     try {
@@ -83,8 +85,8 @@ public record BuildLockHeader(
                   .stream()
                   .toList()
               : hermeticSpecs.stream().map(ToolchainSpec::python).distinct().toList();
-      LockOptions options =
-          new LockOptions(
+      BuildLockOptions options =
+          new BuildLockOptions(
               pythons,
               hermeticSpecs.stream().map(ToolchainSpec::platform).toList(),
               !hermeticSpecs.isEmpty(),
@@ -99,10 +101,11 @@ public record BuildLockHeader(
     }
   }
 
-  public static BuildLockHeader of(PackageSelection selection, MultiTargetBuildLock lock) {
+  public static BuildLockHeader of(
+      DependencySelectionOptions selection, MultiTargetBuildLock lock) {
     return new BuildLockHeader(
         selection,
-        Optional.of(LockOptions.of(lock)),
+        Optional.of(BuildLockOptions.of(lock)),
         lock.locks().stream()
             .flatMap(target -> target.hermeticToolchain().stream())
             .map(PinnedToolchain::spec)
@@ -111,7 +114,7 @@ public record BuildLockHeader(
 
   /// Reads the package selection options, such as `--extra=db`, from the header of a build lock. In
   /// version 1.0 of the file format, they are in a comment: `# options = ["--extra=db"]`.
-  static PackageSelection parseSelection(String file, String text) {
+  static DependencySelectionOptions parseSelection(String file, String text) {
     List<TomlTableReader> sides =
         GitMergeConflictParser.splitSides(text).stream()
             .map(side ->
@@ -122,9 +125,9 @@ public record BuildLockHeader(
             .map(preamble -> TomlTableReader.parseLeniently(file, preamble))
             .toList();
     try {
-      return PackageSelection.parse(
+      return DependencySelectionOptions.parse(
           sides.stream().flatMap(side -> side.strings("options").stream()).toList(),
-          BuildLockCreatedBy.parse(sides.getFirst().optionalString("created-by").orElse("")));
+          LockfileCreatorCommand.parse(sides.getFirst().optionalString("created-by").orElse("")));
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "correct its 'options'");
     }

@@ -39,12 +39,12 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Parses and validates a build lock. Anyone may have edited the file, so every inconsistency is
-/// rejected.
+/// Parses and validates a build lock file. Anyone may have edited the file, so every inconsistency
+/// is rejected.
 ///
-/// @param folder the base for relative paths in the lock
-/// @param isProjectLock true for a local project's `pyproject.build.toml`
-/// @param isMergeSide true if the text is one side of a git merge conflict. Missing or duplicate
+/// @param folder the base folder for relative paths in the file
+/// @param isProjectLock true if the file is a local project's `pyproject.build.toml`
+/// @param isMergeSide true when parsing one side of a git merge conflict. Missing or duplicate
 ///   build tool entries are then tolerated
 public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMergeSide) {
   static final String RECREATE_HINT =
@@ -57,7 +57,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         .read(BuildLockFile.PROJECT_LOCK_NAME, text);
   }
 
-  /// Parses the build lock of a requirements file. Errors refer to it as `displayName`.
+  /// Parses a build lock file that was generated from a requirements file.
+  ///
+  /// @param displayName the lock file's name in error messages
   public static MultiTargetBuildLock read(String displayName, String text, Path folder) {
     return new BuildLockReader(folder, /* isProjectLock= */ false, /* isMergeSide= */ false)
         .read(displayName, text);

@@ -4,11 +4,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The allowed keys of each TOML table in a build lock.
+/// The allowed keys of each TOML table in a build lock file.
 ///
-/// An attacker could edit any value in the build lock. When you add a key, document in
-/// `lock-fields.txt` whether asaman verifies the value, for example against `pyproject.toml`.
-/// `LockFieldsTest` fails for undocumented keys.
+/// An attacker could edit any value in a build lock file. So when you add a key, document in
+/// `lock-fields.txt` whether asaman verifies its value, for example by comparing it with
+/// `pyproject.toml`. `LockFieldsTest` fails for undocumented keys.
 enum BuildLockTomlSchema {
   TOP("lock-version created-by build-deps"),
   TOP_WITH_TARGETS("build-rules options targets"),

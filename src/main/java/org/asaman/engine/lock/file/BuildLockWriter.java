@@ -22,12 +22,12 @@ import org.asaman.formats.wheel.WheelName;
 public final class BuildLockWriter {
   static final String SINGLE_TARGET_FORMAT = "1.0";
 
-  /// The file format version for new build locks created with `--hermetic`. This format has one
-  /// `[[targets]]` table per Python version and platform. Older hermetic locks may still use format
-  /// 1.0.
+  /// The format version of new build lock files created with `--hermetic`. Older files may still
+  /// have format 1.0.
   ///
-  /// A build tool that several packages use is repeated under each package. This avoids git
-  /// conflicts when two branches change different packages.
+  /// Format 2.0 has one `[[targets]]` table per Python version and platform. It lists the build
+  /// tools separately under each package, even if packages share a tool. This avoids git conflicts
+  /// when two branches change different packages.
   static final String MULTI_TARGET_FORMAT = "2.0";
 
   private static final String HEADER =
@@ -54,29 +54,33 @@ public final class BuildLockWriter {
     this.hasTargets = lock.rules().supportsMultiTargetLock();
   }
 
-  /// Returns the lock as TOML.
+  /// Returns the TOML text of a build lock file.
   ///
-  /// @param folder the lock file's folder; local paths are written relative to it
-  public static String render(MultiTargetBuildLock lock, PackageSelection selection, Path folder) {
+  /// @param folder the folder that will hold the file. Local paths are written relative to this
+  ///   folder
+  public static String render(
+      MultiTargetBuildLock lock, DependencySelectionOptions selection, Path folder) {
     return render(lock, selection, Optional.of(folder.toAbsolutePath().normalize()));
   }
 
-  /// Returns the lock as TOML that can be moved to another folder or machine. A local path such as
-  /// `vendor/a.tar.gz` is written as just `a.tar.gz`.
+  /// Returns the TOML text of a build lock file that can be moved to another folder or machine. A
+  /// local path such as `vendor/a.tar.gz` is written as just `a.tar.gz`.
   public static String renderPortable(BuildLock lock) {
     return render(
-        new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
+        new MultiTargetBuildLock(List.of(lock)),
+        DependencySelectionOptions.DEFAULT,
+        Optional.empty());
   }
 
   private static String render(
-      MultiTargetBuildLock lock, PackageSelection selection, Optional<Path> folder) {
+      MultiTargetBuildLock lock, DependencySelectionOptions selection, Optional<Path> folder) {
     return new BuildLockWriter(lock.first(), folder).renderHeader(selection)
         + lock.locks().stream()
             .map(target -> new BuildLockWriter(target, folder).renderTarget())
             .collect(Collectors.joining());
   }
 
-  private String renderHeader(PackageSelection selection) {
+  private String renderHeader(DependencySelectionOptions selection) {
     text.append(
         lock.packages().values().stream().anyMatch(entry -> entry.source().isEmpty())
             ? PROJECT_HEADER

@@ -20,8 +20,8 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Lists the conda libraries, such as OpenSSL, that are bundled in built wheels.
 ///
-/// The names come from each wheel's software bill of materials (SBOM). asaman's lock file would
-/// list too many, because it includes libraries that are needed only during the build.
+/// The names come from each wheel's software bill of materials (SBOM). asaman's lock file is not
+/// used, because it also lists libraries that are needed only during the build.
 public final class BundledLibraryFinder {
   public static final BundledLibraryFinder UNKNOWN = new BundledLibraryFinder(List.of());
 
@@ -39,8 +39,8 @@ public final class BundledLibraryFinder {
               .filter(component -> component.hasPurlType("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
-      // Skip a wheel that is damaged, or that bundles libraries without naming them in its SBOM. An
-      // empty set would wrongly say that the wheel bundles nothing.
+      // If the SBOM names no libraries, record the wheel only if its file list confirms that it
+      // bundles none. The wheel could instead be damaged, or have an incomplete SBOM.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
               .filter(

@@ -45,8 +45,8 @@ final class LockMergeConflictResolver {
                 .anyMatch(file -> file.isWheel() && !file.belongsTo(tool.release())));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>(theirs.packages());
     packages.putAll(ours.packages());
-    // Drop packages that both branches changed, because git may have mixed lines from the two
-    // versions of the entry.
+    // If both branches changed a package's entry, git may have mixed their lines. Drop such
+    // entries; `asaman lock` recreates them.
     Set<ProjectName> conflictingNames = changedPackages(ours, theirs);
     conflictingNames.retainAll(changedPackages(theirs, ours));
     packages

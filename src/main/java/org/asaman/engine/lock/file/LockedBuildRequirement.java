@@ -15,11 +15,11 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// A build lock's entry for one version of a build tool, such as setuptools 70.0.
+/// An entry in asaman's lock file for one version of a build tool, such as setuptools 70.0.
 ///
 /// @param files the tool's wheels and sdist, each with at least one hash
-/// @param prebuiltWheelReason why a prebuilt wheel may be used despite `--build-deps=source`, such
-///   as `--allow-binary`; empty if the tool has no such exemption
+/// @param prebuiltWheelReason present if the tool may use a prebuilt wheel despite
+///   `--build-deps=source`. One possible reason is that the user passed `--allow-binary`
 public record LockedBuildRequirement(
     Release release,
     List<DistributionFile> files,
@@ -29,8 +29,8 @@ public record LockedBuildRequirement(
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
   }
 
-  /// Returns true if the lock lists no wheel for this build tool, so asaman has to build the tool
-  /// from source.
+  /// Returns true if asaman's lock file lists no wheel for this build tool. The tool must then be
+  /// built from source.
   public boolean isSourceOnly() {
     return files.stream().noneMatch(DistributionFile::isWheel);
   }
@@ -49,8 +49,8 @@ public record LockedBuildRequirement(
   ///
   /// @param cutoff only wheels uploaded before this time are allowed; empty to allow all wheels
   PinnedBuildRequirement toPin(Optional<Instant> cutoff) {
-    // This tool is part of the user's project, but an index could have a package of the same name.
-    // To block that download, require an all-zero hash, which no file matches.
+    // A tool from the user's own project must never be replaced by a package of the same name from
+    // an index. Require an all-zero hash, which no download can match.
     if (isFromProject()) {
       return new PinnedBuildRequirement(
           release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
@@ -65,18 +65,21 @@ public record LockedBuildRequirement(
             .toList());
   }
 
-  /// Returns true unless the file is a wheel uploaded at or after the cutoff date.
+  /// Returns false for a wheel that was uploaded at or after the cutoff date, and true for any
+  /// other file.
   ///
-  /// Maintainers can add wheels to an old release, which could change the wheel that a build
-  /// installs. They cannot add a second sdist, so sdists need no date check.
+  /// Wheels are checked because maintainers can add one to an old release, and a build might then
+  /// install a different wheel. Sdists need no check, because a release cannot get a second sdist.
   private static boolean isWithinCutoff(DistributionFile file, Optional<Instant> cutoff) {
     return !file.isWheel()
         || cutoff.isEmpty()
         || file.uploadTime().map(time -> time.isBefore(cutoff.get())).orElse(true);
   }
 
-  /// Merges this entry of the build lock with a newer entry for the same build tool. The result
-  /// lists the files of both. If either entry lists no wheel, returns the newer entry unchanged.
+  /// Merges this lock file entry with a newer entry for the same build tool.
+  ///
+  /// If both entries list wheels, the result lists the files of both. Otherwise the result is the
+  /// newer entry.
   ///
   /// @throws AsamanException if the entries have different hashes for the same file name
   public LockedBuildRequirement merge(LockedBuildRequirement newer) {

@@ -24,19 +24,19 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param source the sdist; empty for a local project folder
 /// @param requested true if the user's requirements list the package; false if it is only needed to
 ///   build other packages
-/// @param cutoff the `--exclude-newer` date for the build requirements; empty if there was nothing
-///   to resolve
-/// @param undatedTools the build requirements whose upload times are unknown
+/// @param cutoff the `--exclude-newer` date that the build tools were resolved with; empty if no
+///   tools had to be resolved
+/// @param undatedTools the build tools whose upload times are unknown
 /// @param requires the requirement strings from `build-system.requires` and from the user's
 ///   settings
 /// @param dynamicRequires the requirement strings from the backend's `get_requires_for_build_*`
 ///   hooks
-/// @param buildRequirements the exact versions that all those requirements resolved to
+/// @param buildRequirements the exact versions of all build tools
 /// @param settings the package's asaman settings as lines of text, such as `environment CC=gcc`
-/// @param pins the package's own compilers, libraries and other native inputs; only `--hermetic`
-///   builds have any
-/// @param installer a snapshot of the user's uv or pip settings, which builds use instead of the
-///   current settings
+/// @param pins the compilers, libraries and other native inputs pinned for this package; empty
+///   without `--hermetic`
+/// @param installer the user's uv or pip settings at the time of locking. Builds use these instead
+///   of the current settings
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,

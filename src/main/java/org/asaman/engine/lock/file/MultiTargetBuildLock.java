@@ -17,8 +17,8 @@ import org.asaman.formats.wheel.WheelName;
 /// The order of the list matters. If one wheel works on several targets, as `py3-none-any` does, it
 /// is built only for the first of those targets.
 public record MultiTargetBuildLock(List<BuildLock> locks) {
-  /// The maximum number of Python versions in a build lock. This limits how many interpreters a
-  /// build lock can make asaman download.
+  /// The maximum number of Python versions in a build lock file. This limits how many interpreters
+  /// the file can make asaman download.
   public static final int MAX_PYTHONS = 12;
 
   public MultiTargetBuildLock {
@@ -37,10 +37,10 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
     return locks.stream().filter(lock -> lock.target().equals(target)).findFirst();
   }
 
-  /// Returns the build lock for the given Python version and platform.
+  /// Returns the section of the lock file that best matches a Python version and platform. A
+  /// matching Python version counts more than a matching platform.
   ///
-  /// Falls back to a lock with the same Python version, then to one with the same platform, then to
-  /// any lock. The caller must therefore check the result.
+  /// Some section is always returned, so the caller must check whether it really fits the target.
   public BuildLock bestMatch(PythonBuildTarget target) {
     return Collections.min(
         locks,
@@ -48,8 +48,10 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
             .thenComparing(lock -> lock.target().platform() != target.platform()));
   }
 
-  /// Returns the first build lock whose Python can install the wheel. Falls back to the first lock
-  /// that matches the wheel's ABI and platform tags, and finally to the first in the list.
+  /// Returns the [BuildLock] whose Python fits the wheel best. In order of preference, this is:
+  /// - the first one whose Python can install the wheel
+  /// - the first one whose Python matches the wheel's ABI and platform tags
+  /// - the first one in `locks`
   public BuildLock bestMatch(WheelName wheel) {
     return Collections.min(
         locks,
@@ -57,10 +59,11 @@ public record MultiTargetBuildLock(List<BuildLock> locks) {
             .thenComparing(lock -> !lock.interpreter().canInstall(wheel)));
   }
 
-  /// Returns the build lock for the Python version and platform that built the wheel.
+  /// Returns the lock file's section for the Python version and platform that the wheel was built
+  /// for.
   ///
-  /// Tags such as `py3-none-any` do not reveal the Python version. It is therefore read from the
-  /// wheel's `.build.json` record if possible.
+  /// Reads the Python version from the wheel's `.build.json` record if possible, because tags such
+  /// as `py3-none-any` do not reveal it.
   public BuildLock bestMatch(WheelName wheel, Optional<BuildRecord> record) {
     BuildLock matchByTags = bestMatch(wheel);
     return record

@@ -21,7 +21,7 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -177,8 +177,8 @@ public final class BuildRecordComparison {
         && Version.tryParse(tool.version()).equals(Optional.of(release.version()));
   }
 
-  /// Returns a build tool's version in the build lock's spelling. This avoids reporting a mismatch
-  /// between equal versions such as `1.0` and `1.0.0`.
+  /// Returns a build tool's version as it is written in the build lock file. This avoids reporting
+  /// a mismatch between equal versions such as `1.0` and `1.0.0`.
   private static String versionAsLocked(LockedPackage entry, BuildRecord.Requirement tool) {
     return entry.buildRequirements().stream()
         .filter(release -> isSameRelease(release, tool))
@@ -187,11 +187,11 @@ public final class BuildRecordComparison {
         .orElse(tool.version());
   }
 
-  /// Returns true if a tool that the build used, such as setuptools, is the one that the build lock
-  /// pins.
+  /// Returns true if a tool used by the build, such as setuptools, matches its pin in the build
+  /// lock file.
   ///
-  /// For a downloaded tool, the file name and hash must match. For a tool built from source, there
-  /// is no wheel hash to check. It is enough that the build lock asks for a source build.
+  /// For a downloaded tool, the file name and hash must match. A tool built from source has no
+  /// pinned wheel hash. Such a tool matches if the build lock file says to build it from source.
   private static boolean matchesLock(
       BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
     LockedBuildRequirement lockedTool = lock.requirement(pin.release());
@@ -268,17 +268,19 @@ public final class BuildRecordComparison {
     }
   }
 
-  /// Compares the options in a wheel's build record, such as `strip`, with the user's settings, and
-  /// returns the mismatches. An option that the user has not set may have any value, because the
-  /// build lock does not pin these options.
+  /// Compares the options that the wheel was built with, such as `strip`, with the user's settings.
+  /// Returns the mismatches.
+  ///
+  /// Skips options that the user has not set. They have no expected value, because the build lock
+  /// file does not pin them either.
   List<Mismatch> findOverriddenSettings() {
     ProjectConfig config = expected.installer().config();
     BuildSettings.readEpoch(config)
         .ifPresent(epoch -> compare("source-date-epoch", recorded.sourceDateEpoch(), epoch));
-    if (config.option("--build-deps").equals(Optional.of(BuildDepsMode.SOURCE.toString()))
+    if (config.option("--build-deps").equals(Optional.of(BuildDepsInstallMode.SOURCE.toString()))
         && recorded.buildRequirements().stream()
             .anyMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))) {
-      compare("build-deps", BuildDepsMode.BINARY, BuildDepsMode.SOURCE);
+      compare("build-deps", BuildDepsInstallMode.BINARY, BuildDepsInstallMode.SOURCE);
     }
     if (!expected.wheel().isForAnyPlatform()) {
       config
@@ -317,9 +319,9 @@ public final class BuildRecordComparison {
                         .getOrDefault("HOME", "")
                         .endsWith("-" + version + "/home"))
                 .orElse(expected.wheel().version()));
-    // If the wheel was built in a container image, the image may have set any environment variable.
-    // This check has no access to the image, so accept the recorded variables. That is safe,
-    // because a rebuild reads the variables from the image itself.
+    // A container image can set any environment variable, and this check cannot read the image. So
+    // if the wheel was built in an image, assume that the image set all variables in `.build.json`.
+    // Forged variables cannot affect a rebuild, which takes its variables from the real image.
     SortedMap<String, String> imageVariables =
         new TreeMap<>(recorded.root().isPresent() ? recorded.environment() : Map.of());
     SortedMap<String, String> variables =

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
@@ -67,8 +67,8 @@ public record ExpectedBuildInputs(
             .filter(requirement ->
                 entry
                     .map(lockEntry -> lockEntry.matchesName(requirement))
-                    // The wheel is not in the build lock, so find its requirement by project name.
-                    // Skip requirements that the build lock resolves to another version.
+                    // The build lock file has no entry for this wheel, so match requirement lines
+                    // by project name. Skip lines that are already locked to another version.
                     .orElseGet(() ->
                         requirement.project().equals(Optional.of(wheel.name()))
                             && entries.stream()
@@ -90,9 +90,10 @@ public record ExpectedBuildInputs(
         installer);
   }
 
-  /// Returns the expected build inputs for the wheel of the user's own project, as pinned by the
-  /// build lock in `folder`. If the wheel belongs to a different project, the result has no pinned
-  /// versions.
+  /// Returns the inputs that a wheel of the local project in `folder` should have been built from.
+  ///
+  /// The pinned versions come from that project's build lock file. If the wheel belongs to a
+  /// different project, the result has no pinned versions.
   public static ExpectedBuildInputs forProjectFolder(
       Path folder,
       WheelName wheel,
@@ -114,11 +115,11 @@ public record ExpectedBuildInputs(
         installer);
   }
 
-  /// Ranks the candidates to verify a wheel against, when a project has several requirements files
-  /// or Pythons.
+  /// Returns a comparator for choosing which expected inputs to verify a wheel against. There are
+  /// several candidates if a project has several requirements files or Python versions.
   ///
-  /// Candidates with locked build tools come first. Ties go to the candidate that differs least
-  /// from the wheel's build record.
+  /// Candidates whose build tools are pinned in a lock file come first. Ties go to the candidate
+  /// that differs least from the wheel's `.build.json` file.
   public static Comparator<ExpectedBuildInputs> bestMatchFirst(Optional<BuildRecord> record) {
     return Comparator.comparing((ExpectedBuildInputs inputs) -> inputs.lockedPins().isEmpty())
         .thenComparing(inputs ->
@@ -158,7 +159,7 @@ public record ExpectedBuildInputs(
   }
 
   /// Returns true if the wheel is built from the user's own project, and that project has a build
-  /// lock.
+  /// lock file.
   public boolean isLocalProjectWithLock() {
     return line.isEmpty() && lockedPins.isPresent();
   }
@@ -177,8 +178,8 @@ public record ExpectedBuildInputs(
 
   /// Returns the user's settings for this package, merged with asaman's built-in defaults.
   ///
-  /// The defaults change between asaman releases. This method uses the defaults that applied when
-  /// the package was locked. If it is not locked, it uses those that applied when the wheel was
+  /// The defaults change between asaman releases. A package in the build lock file gets the
+  /// defaults from when it was locked. Any other package gets the defaults from when its wheel was
   /// built.
   PackageBuildConfig effectiveConfig(BuildRecord.Inputs recorded) {
     PackageBuildConfig userConfig = installer.config().forDependency(wheel.release(), line);
@@ -224,8 +225,8 @@ public record ExpectedBuildInputs(
   /// Returns the names of environment variables that enable optional C extensions, such as
   /// `USE_CYTHON`.
   ///
-  /// Reads the names from the build lock, or else from the wheel's `.build.json`. Names from
-  /// `.build.json` are untrusted, and are checked against the sdist when the wheel is rebuilt.
+  /// The names come from the build lock file if it lists the package. Otherwise they come from the
+  /// wheel's untrusted `.build.json`, and the rebuild later checks them against the sdist.
   List<String> extensionFlags(BuildRecord.Inputs recorded) {
     return lockedPins
         .map(pins -> pins.entry().pins().switches())
@@ -240,7 +241,7 @@ public record ExpectedBuildInputs(
 
   public Optional<Problem> findStaleSettings() {
     return lockedPins.flatMap(pins ->
-        InstallerSettingsTamperCheck.findMismatch(
+        LockedSettingsTamperCheck.findMismatch(
             pins.pinFile(), pins.entry(), installer.forPackage(wheel.name())));
   }
 }

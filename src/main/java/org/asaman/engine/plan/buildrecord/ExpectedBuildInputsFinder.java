@@ -11,12 +11,12 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.plan.ProjectPythonFinder;
-import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.plan.VerificationPythonFinder;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.plan.packagemanager.PipAndUvSettingsReader;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileFinder;
@@ -41,8 +41,9 @@ public final class ExpectedBuildInputsFinder {
   private final List<InputWithLock> inputs = new ArrayList<>();
   private final Lazy<PackageManagerBuildConfig> installerConfig;
 
-  /// The application's requirements for one Python, and the matching build lock if there is one.
-  private record InputWithLock(RequirementsForInterpreter input, Optional<BuildLock> lock) {
+  /// The application's requirements for one Python, and the matching section of the build lock
+  /// file, if any.
+  private record InputWithLock(InterpreterFilteredRequirements input, Optional<BuildLock> lock) {
     ExpectedBuildInputs expectedInputs(WheelName wheel) {
       return ExpectedBuildInputs.forDependency(
           wheel, input.path(), input.lines(), lock, input.installer());
@@ -60,7 +61,7 @@ public final class ExpectedBuildInputsFinder {
 
     this.installerConfig =
         new Lazy<>(() ->
-            InstallerConfigReader.readForProject(
+            PipAndUvSettingsReader.readForProject(
                 Path.of(""), environment, pythons.getFirst().markers()));
     for (Path file :
         request.requirements().isEmpty()
@@ -86,8 +87,9 @@ public final class ExpectedBuildInputsFinder {
     }
   }
 
-  /// Returns the nearest folder with a lock or requirements file, searching from the current folder
-  /// up to the repository root. Defaults to the current folder.
+  /// Returns the nearest folder that has a dependency file, such as `uv.lock` or
+  /// `requirements.txt`. Searches from the current folder up to the repository root, and defaults
+  /// to the current folder.
   private static Path findProjectFolder() {
     return ProjectPythonFinder.projectFolders(Path.of("pyproject.toml")).stream()
         .map(Path.of("").toAbsolutePath()::relativize)
@@ -112,9 +114,10 @@ public final class ExpectedBuildInputsFinder {
                         .orElse(projectFolder.resolve(ProjectConfig.NONE.output()))));
   }
 
-  /// Guesses whether asaman built the wheels in a folder. Returns true if the folder contains
-  /// `.build.json` files. Also returns true for the project's output folder, if the project has a
-  /// build lock. Without a build lock, that folder may just hold downloaded wheels.
+  /// Guesses whether asaman built the wheels in a folder. Returns true in two cases:
+  /// - The folder contains `.build.json` files.
+  /// - It is the output folder of a project with a build lock file. In other projects, the output
+  ///   folder may hold only downloaded wheels.
   public static boolean containsBuiltWheels(Path folder) {
     return hasBuildRecords(folder)
         || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty()
@@ -133,9 +136,11 @@ public final class ExpectedBuildInputsFinder {
         .toList();
   }
 
-  /// Reads the requirements of all dependency groups and extras. If that fails, for example on an
-  /// unbuildable requirement, reads only the groups and extras that the user selected.
-  private RequirementsForInterpreter readRequirements(
+  /// Reads a file's requirements, including all dependency groups and extras.
+  ///
+  /// That can fail, for example if one group has a requirement that asaman cannot build. The
+  /// fallback is to read only the groups and extras that the user selected.
+  private InterpreterFilteredRequirements readRequirements(
       Path file, Map<String, String> markers, Map<String, String> environment) {
     ParsedProjectFileCache allGroupsCache =
         new ParsedProjectFileCache(

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.PackageBuildPlan;
-import org.asaman.engine.plan.RequirementsForInterpreter;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
@@ -22,7 +22,7 @@ public record WheelRebuildRequest(
     WheelWithBuildRecord wheel,
     ExpectedBuildInputs expected,
     BuildRequest request,
-    List<RequirementsForInterpreter> inputs) {
+    List<InterpreterFilteredRequirements> inputs) {
   /// Groups rebuilds: wheels with equal keys can be rebuilt in the same run.
   public record BatchKey(
       BuildRequest request, Path authoritativeFile, Optional<PinnedToolchain> toolchain) {}
@@ -34,7 +34,7 @@ public record WheelRebuildRequest(
       ExpectedBuildInputs expected,
       BuildRequest request,
       List<PythonInterpreter> pythons,
-      List<RequirementsForInterpreter> inputs) {
+      List<InterpreterFilteredRequirements> inputs) {
     BuildRecord.Inputs recordedInputs = wheel.record().inputs();
     String version =
         expected
@@ -64,8 +64,9 @@ public record WheelRebuildRequest(
     return new BatchKey(request, expected.authoritativeFile(), plan().toolchain());
   }
 
-  /// Returns true if the wheel's source comes from a package index. A source from Git, a URL or a
-  /// local path has no published release to compare with its repository.
+  /// Returns true if the wheel's source comes from a package index, rather than from Git, a URL or
+  /// a local path. Only then is there a published release that asaman can compare with the
+  /// project's source repository.
   public boolean isFromIndex() {
     return expected
         .line()

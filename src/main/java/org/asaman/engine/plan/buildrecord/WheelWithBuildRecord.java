@@ -17,7 +17,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.crates.RegistryCrate;
@@ -223,10 +223,10 @@ public record WheelWithBuildRecord(
         repairSettings());
   }
 
-  /// Returns the auditwheel settings for repeating this wheel's build.
+  /// Returns the auditwheel settings that this wheel was built with, for use in a rebuild.
   ///
-  /// If the wheel was built with `--hermetic`, the platform tag `auto` is left out, because it is
-  /// already the default in that mode.
+  /// With `--hermetic`, auditwheel's platform tag defaults to `auto`. If such a build recorded
+  /// `auto`, the returned settings therefore leave the tag unset.
   public WheelRepairSettings repairSettings() {
     return record
         .inputs()
@@ -245,17 +245,17 @@ public record WheelWithBuildRecord(
   /// Returns the `--build-deps` mode that the wheel was built with, so that a rebuild can use the
   /// same mode.
   ///
-  /// The build lock alone does not tell, because a user can lock with `--build-deps=source` and
-  /// then build without it. So the wheel's `.build.json` file is checked too.
-  public BuildDepsMode buildDepsMode(ExpectedBuildInputs expected) {
+  /// Checks the wheel's `.build.json` file as well as the build lock file. The user may have passed
+  /// `--build-deps=source` when locking, but not when building.
+  public BuildDepsInstallMode buildDepsMode(ExpectedBuildInputs expected) {
     return expected
                 .lockedPins()
                 .filter(pins -> pins.lock().fromSource() && expected.line().isPresent())
                 .isPresent()
             && record.inputs().buildRequirements().stream()
                 .noneMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
-        ? BuildDepsMode.SOURCE
-        : BuildDepsMode.BINARY;
+        ? BuildDepsInstallMode.SOURCE
+        : BuildDepsInstallMode.BINARY;
   }
 
   /// Returns the command-line options that are needed to reproduce this wheel, such as `--strip`.

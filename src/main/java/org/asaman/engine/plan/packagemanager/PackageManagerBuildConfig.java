@@ -63,14 +63,12 @@ public record PackageManagerBuildConfig(
   }
 
   /// Returns true if a build tool must be built from source, because `no-binary` lists it or the
-  /// user has configured patches for it. Both the resolver and existing build locks must obey this
-  /// rule.
+  /// user has patches for it. This applies to both newly resolved and already locked tools.
   ///
-  /// If the application also depends on the tool at run time, the patches are meant for that
-  /// dependency and are ignored here.
-  ///
-  /// @param buildsToolsFromSource true with `--build-deps=source`. Patches are then applied anyway,
-  ///   so only `no-binary` is checked
+  /// Patches do not count in two cases:
+  /// - The tool is also a runtime dependency of the application. The patches are then meant for the
+  ///   runtime copy.
+  /// - The user passed `--build-deps=source`, which already applies the patches.
   public boolean needsSourceBuild(
       Release tool, InstallerBuildSettings settings, boolean buildsToolsFromSource) {
     return settings.isNoBinary(tool.name())
@@ -79,7 +77,7 @@ public record PackageManagerBuildConfig(
             && !config.forPackage(tool.name(), tool.version()).patches().isEmpty());
   }
 
-  /// Returns a string for cache keys that changes whenever an installer setting changes.
+  /// Returns these pip and uv settings as one string, for use in cache keys.
   public String fingerprint() {
     return List.of(globalSettings, settingsByPackage, nonIndexSources, warnings).toString();
   }

@@ -14,11 +14,11 @@ import org.asaman.formats.requirements.RequirementsFileOptions;
 
 /// Reads the index and build settings of one package manager, such as uv or Poetry.
 interface PackageManagerSettingsAdapter {
-  /// The tool configurations from which asaman can read build settings.
+  /// Where build settings are read from: uv's configuration or pip's.
   enum BuildSettingsKind {
     UV,
-    /// The `[tool.uv.pip]` table. It is read as part of uv's settings, so an adapter that lists
-    /// this constant must also list [#UV].
+    /// The `[tool.uv.pip]` table. It is read only as part of uv's settings, so always use this
+    /// constant together with [#UV].
     UV_PIP,
     PIP
   }
@@ -34,8 +34,8 @@ interface PackageManagerSettingsAdapter {
     return false;
   }
 
-  /// Returns the tools whose build settings apply to this package manager. For example, Pipenv
-  /// builds with pip, so pip's settings apply.
+  /// Returns the kinds of build settings (uv's or pip's) that this package manager uses. For
+  /// example, Pipenv builds with pip, so it uses pip's settings.
   default Set<BuildSettingsKind> buildSettingsKinds() {
     return Set.of();
   }

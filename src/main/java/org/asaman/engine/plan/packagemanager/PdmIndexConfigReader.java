@@ -16,8 +16,8 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads PDM's package indexes from `[[tool.pdm.source]]`. Missing values come from `pdm.toml` and
-/// the user's configuration file.
+/// Reads PDM's package indexes from `[[tool.pdm.source]]` in `pyproject.toml`. Index settings that
+/// are missing there come from `pdm.toml` and from the user's PDM `config.toml`.
 public record PdmIndexConfigReader(PackageManagerConfigReader settings) {
   private static final String DEFAULT_SOURCE_NAME = "pypi";
 

@@ -9,8 +9,8 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 
 /// Reads the settings for projects that install with pip or `uv pip`.
 ///
-/// The index URLs in `pip.conf` are not read here, because asaman uses them as defaults for all
-/// projects, including uv and Poetry projects.
+/// The index URLs in `pip.conf` are read separately, because they are not specific to pip projects:
+/// asaman uses them as defaults for every project.
 final class PipSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override

@@ -65,9 +65,9 @@ public record UvIndexConfigReader(
     Optional<ConfiguredPackageIndex> defaultIndex = Optional.empty();
     for (ConfiguredPackageIndex index : candidates) {
       if (index.name().isEmpty() || seenNames.add(index.name())) {
-        // `[tool.uv.sources]` can assign a package to an index for just one extra or group. Apply
-        // such assignments only for `uv pip`. With `uv sync`, `uv.lock` already names the package's
-        // index.
+        // Find the packages that `[tool.uv.sources]` assigns to this index. An assignment that is
+        // limited to an extra or group counts only for `uv pip`. `uv sync` does not need the
+        // assignment, because `uv.lock` names each package's index.
         List<String> pinnedPackages =
             settings.findPinnedPackages(
                 sourceTables,

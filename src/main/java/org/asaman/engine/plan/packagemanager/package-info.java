@@ -2,6 +2,6 @@
 /// builds packages as the project's own package manager would. Build settings that asaman does not
 /// apply produce warnings.
 ///
-/// Start at [PackageManagerSettings] for indexes, and at [InstallerConfigReader] for build
+/// Start at [PackageManagerSettings] for indexes, and at [PipAndUvSettingsReader] for build
 /// settings.
 package org.asaman.engine.plan.packagemanager;

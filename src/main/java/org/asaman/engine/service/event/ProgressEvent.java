@@ -35,11 +35,14 @@ public sealed interface ProgressEvent {
   /// The estimated duration of a starting build, taken from the previous build of the same package.
   record DurationEstimate(String subject, Duration duration) implements ProgressEvent {}
 
-  /// The progress of a large download, whose `subject` is the file name. A [Waiting] event follows
-  /// when the download ends.
+  /// Reports the progress of a large download. The end of the download is reported as a [Waiting]
+  /// event.
+  ///
+  /// @param subject the name of the file being downloaded
   record Download(String subject, long receivedBytes, long totalBytes) implements ProgressEvent {}
 
-  /// Reports that a package is queued for its next phase, or that a download has ended.
+  /// Reports that work on `subject` has stopped for now. Sent when a package waits for its next
+  /// build phase, and when a file's download ends.
   record Waiting(String subject) implements ProgressEvent {}
 
   /// Reports that a package is done. `detail` says where to find the output, if there is any.

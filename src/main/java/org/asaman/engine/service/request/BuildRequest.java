@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 
 /// The inputs and options of one run of the build engine.
 ///
 /// @param projects local project folders to build
-/// @param lockRequiredBy present if the build lock must be up to date. Names the option or command
-///   that demands this, such as `--locked`
+/// @param lockRequiredBy the option or command, such as `--locked`, that requires an up-to-date
+///   build lock file; empty if none does
 /// @param bundle an archive with all downloads for an offline build
 /// @param pythons the values of `--python`
 /// @param rootfs the root file system to build in: a folder, a tar archive or an `oci://` image
@@ -31,7 +31,7 @@ public record BuildRequest(
     Optional<String> rootfs,
     CommandLineIndexOptions index,
     RemoteServerOptions servers,
-    PackageSelection packages) {
+    DependencySelectionOptions packages) {
 
   /// The interpreter to use if the user specifies none.
   public static final String DEFAULT_PYTHON = "python3";
@@ -66,7 +66,7 @@ public record BuildRequest(
         /* rootfs= */ Optional.empty(),
         CommandLineIndexOptions.DEFAULT,
         RemoteServerOptions.NONE,
-        PackageSelection.DEFAULT);
+        DependencySelectionOptions.DEFAULT);
   }
 
   public BuildRequest withRequirementsAndSettings(
@@ -89,7 +89,7 @@ public record BuildRequest(
     return copyWith(requirements, sdists, projects, settings, pythonNames);
   }
 
-  /// Returns a copy with `--python` and `--platform` set to the versions and platforms of
+  /// Returns a copy of this request whose `--python` and `--platform` options are taken from
   /// `targets`.
   public BuildRequest withTargets(List<PythonBuildTarget> targets) {
     List<LinuxTargetPlatform> platforms =
@@ -101,7 +101,7 @@ public record BuildRequest(
         .withPythons(targets.stream().map(PythonBuildTarget::python).distinct().toList());
   }
 
-  public BuildRequest withPackages(PackageSelection selection) {
+  public BuildRequest withPackages(DependencySelectionOptions selection) {
     return copyWith(selection, noHash);
   }
 
@@ -109,7 +109,7 @@ public record BuildRequest(
     return copyWith(packages, enabled);
   }
 
-  private BuildRequest copyWith(PackageSelection selection, boolean newNoHash) {
+  private BuildRequest copyWith(DependencySelectionOptions selection, boolean newNoHash) {
     return new BuildRequest(
         requirements,
         sdists,

@@ -26,7 +26,7 @@ public record BuildSettings(
     BuildTimeouts timeout,
     boolean raw,
     boolean isolation,
-    BuildDepsMode buildDeps,
+    BuildDepsInstallMode buildDeps,
     OutputFolderLayout layout,
     WheelRepairSettings repair,
     ToolchainOptions toolchain) {
@@ -46,7 +46,7 @@ public record BuildSettings(
         BuildTimeouts.DEFAULT,
         /* raw= */ false,
         /* isolation= */ true,
-        BuildDepsMode.BINARY,
+        BuildDepsInstallMode.BINARY,
         OutputFolderLayout.WHEELS,
         WheelRepairSettings.NONE,
         ToolchainOptions.SYSTEM);
@@ -59,10 +59,13 @@ public record BuildSettings(
         : ExcludeNewerCutoff.parse(text).instant().getEpochSecond();
   }
 
-  /// Returns a copy of these settings for rebuilding a wheel into the given folder. The epoch,
-  /// build dependency mode and repair settings must match the wheel's original build.
+  /// Returns a copy of these settings for rebuilding a wheel into `folder`. For the other three
+  /// arguments, pass the values that the wheel was originally built with.
   public BuildSettings forRebuild(
-      Path folder, long newEpoch, BuildDepsMode newBuildDeps, WheelRepairSettings newRepair) {
+      Path folder,
+      long newEpoch,
+      BuildDepsInstallMode newBuildDeps,
+      WheelRepairSettings newRepair) {
     return new BuildSettings(
         newEpoch,
         folder,
@@ -106,7 +109,7 @@ public record BuildSettings(
   }
 
   public boolean buildsToolsFromSource() {
-    return buildDeps == BuildDepsMode.SOURCE;
+    return buildDeps == BuildDepsInstallMode.SOURCE;
   }
 
   /// Returns a copy that ignores build tools published after `newCutoff`.

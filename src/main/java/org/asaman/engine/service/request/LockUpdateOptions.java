@@ -13,17 +13,17 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The options for creating or updating a build lock. Omitted options keep their values from the
-/// existing build lock.
+/// The options for creating or updating asaman's lock file. Omitted options keep their values from
+/// the existing file.
 ///
-/// @param seeds the values of `--seed`: build tools whose published wheels may be used to break a
-///   dependency cycle
-/// @param allowBinary build tools that are exempt from `--build-deps=source`
-/// @param upgrades the packages to upgrade. Packages that depend on them are locked again too
-/// @param bundledLibraries tells which wheels bundle a native library. Upgrading the library
-///   rebuilds those wheels
+/// @param seeds build tools whose published wheels may be used to break a dependency cycle
+///   (`--seed`)
+/// @param allowBinary build tools that may use published wheels despite `--build-deps=source`
+/// @param upgrades the packages to upgrade. The entries of their dependents are also recreated
+/// @param bundledLibraries finds the native libraries bundled in each wheel. A wheel is rebuilt
+///   when one of its libraries is upgraded
 public record LockUpdateOptions(
-    Optional<BuildDepsMode> buildDeps,
+    Optional<BuildDepsInstallMode> buildDeps,
     Set<ProjectName> seeds,
     Set<ProjectName> allowBinary,
     boolean upgradeAll,
@@ -33,7 +33,8 @@ public record LockUpdateOptions(
   /// The options of a plain `asaman lock`, which upgrades nothing.
   public static final LockUpdateOptions DEFAULT = upgrading(Set.of());
 
-  /// Returns options that upgrade these projects and keep the rest of the lock.
+  /// Returns options that upgrade the given projects, and keep the other pins in the build lock
+  /// file.
   public static LockUpdateOptions upgrading(Set<ProjectName> projects) {
     return new LockUpdateOptions(
         /* buildDeps= */ Optional.empty(),
@@ -58,8 +59,9 @@ public record LockUpdateOptions(
     return isUpgrade() ? CachePolicy.REFRESH : CachePolicy.USE;
   }
 
-  /// Returns the toolchain from the existing build lock. Returns empty if the user is upgrading
-  /// everything (`--upgrade`), or a program that every build gets (such as `--upgrade python`).
+  /// Returns the toolchain from the existing build lock file, or empty if the user is upgrading the
+  /// toolchain. A plain `--upgrade` upgrades it. So does naming a program that all builds share, as
+  /// in `--upgrade python`.
   public Optional<PinnedToolchain> findReusableToolchain(Optional<BuildLock> existingLock) {
     return existingLock
         .filter(_ -> !upgradeAll)

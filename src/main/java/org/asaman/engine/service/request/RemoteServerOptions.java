@@ -157,10 +157,11 @@ public record RemoteServerOptions(
         "name it with --remote");
   }
 
-  /// Throws if a variable such as `ASAMAN_REMOTE_HEADER` holds credentials.
+  /// Throws if the user has set credentials in an environment variable such as
+  /// `ASAMAN_REMOTE_HEADER`.
   ///
-  /// Call this if the server URL comes from a project's settings file. A malicious project could
-  /// otherwise send the user's credentials to its own server.
+  /// Call this if the server URL comes from a project's settings file. Without this check, a
+  /// malicious project could name its own server and receive those credentials.
   private void requireNoEnvironmentCredentials(RemoteExecutionConfig fileConfig) {
     String variableSuffix =
         !environment.headers().isEmpty()

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -21,13 +21,13 @@ final class CheckoutFileCollector {
   static final String LIMITS_DESCRIPTION = "2 GiB or 100,000 files";
 
   private final Path root;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
   private final SortedMap<String, Path> pendingFiles = new TreeMap<>();
   private final Set<String> executables = new HashSet<>();
   private long totalBytes;
 
-  CheckoutFileCollector(Path root, CacheStore store) {
+  CheckoutFileCollector(Path root, DiskCacheStore store) {
     this.root = root;
     this.store = store;
   }
@@ -70,7 +70,7 @@ final class CheckoutFileCollector {
     entries.put(relativePath(path), new SourceTree.Entry.File(store.put(content), executable));
   }
 
-  CacheStore store() {
+  DiskCacheStore store() {
     return store;
   }
 

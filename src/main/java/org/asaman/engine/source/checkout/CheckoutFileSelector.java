@@ -51,8 +51,8 @@ record CheckoutFileSelector(
       } else if (!entry.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
         addFileOrSymlink(path);
         if (!collector.contains(path) && Files.isSymbolicLink(path)) {
-          // The symlink's target is not available to the build. Add the symlink anyway, or git
-          // would report it as deleted.
+          // The symlink points to a path that the build cannot access. Add the symlink anyway, so
+          // that git does not report a deleted file.
           collector.addSymlink(path, Files.readSymbolicLink(path));
         }
       } else if (Files.exists(path.resolve(".git"))) {
@@ -67,9 +67,11 @@ record CheckoutFileSelector(
   /// Returns true if `path` is inside the repository and no parent folder is a symlink. Without
   /// this check, a malicious git index could make asaman read any file on the machine.
   ///
-  /// Also warns if a folder is spelled differently on disk and in git, such as `Data` and `data`.
+  /// Also warns about a spelling mismatch, such as a folder that is `Data` on disk but `data` in
+  /// git.
   ///
-  /// @param forRelease true if the build is for publishing, which turns the warning into an error
+  /// @param forRelease true when building a release for publishing. A spelling mismatch is then an
+  ///   error
   private boolean isSafeTrackedPath(Path path, boolean forRelease) throws IOException {
     Path folder = path.resolveSibling("");
     if (!path.equals(path.normalize())

@@ -35,15 +35,16 @@ record GitDirectoryCopier(CheckoutFileCollector collector, Consumer<ProgressEven
 
   /// Returns true if credentials must be removed from this folder before a build can read it.
   ///
-  /// Always returns true for a folder named `.git`. A bare repository with another name may be test
-  /// data, so it is left alone unless it seems to contain credentials.
+  /// A folder named `.git` always needs this filtering. Other git directories (bare repositories)
+  /// may be test data, so they are filtered only if they seem to contain credentials.
   static boolean needsFiltering(Path folder) throws IOException {
     return folder.endsWith(".git")
         || (isGitDirectory(folder) && mayContainCredentials(folder, folder));
   }
 
-  /// Searches a git directory's config, reflogs, hooks and similar files for credentials. A file
-  /// that is too large to search counts as a match.
+  /// Returns true if a file or folder in a git directory may contain credentials. Searches the
+  /// config, reflogs, hooks and similar files. A file that is too large to search is assumed to
+  /// contain credentials.
   private static boolean mayContainCredentials(Path gitDirectory, Path path) throws IOException {
     String relativePath = PortablePath.relativize(gitDirectory, path);
     if (!Files.isReadable(path) || OBJECT_FOLDERS.matcher(relativePath).matches()) {

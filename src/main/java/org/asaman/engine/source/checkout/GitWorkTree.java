@@ -91,11 +91,11 @@ record GitWorkTree(
     return git.folder();
   }
 
-  /// Returns true if `folder` belongs to this repository: it contains a file that git tracks or
-  /// would list as untracked.
+  /// Returns true if `folder` belongs to this repository. The folder must contain a file that git
+  /// tracks, or an untracked file that git does not ignore.
   ///
   /// If the repository root is the home directory, only tracked files count. Such a repository
-  /// usually holds dotfiles, and the projects below it are unrelated.
+  /// usually holds dotfiles, and has nothing to do with the projects in its subfolders.
   boolean owns(Path folder) {
     if (folder.equals(root())) {
       return true;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -56,7 +56,7 @@ public final class LocalProjectCheckout {
       Path folder,
       Path outputFolder,
       boolean detachHead,
-      CacheStore store,
+      DiskCacheStore store,
       Map<String, String> environment,
       ProgressListener listener,
       OperatingSystem operatingSystem) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.source.git.GitRunner;
 
@@ -68,7 +68,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   ///
   /// The new index marks symlinks as `--assume-unchanged`, because asaman may replace them with
   /// copies of their targets.
-  byte[] createIndex(CacheStore store) throws IOException {
+  byte[] createIndex(DiskCacheStore store) throws IOException {
     try (ScratchFolder folder = store.createScratchFolder("index")) {
       GitRunner git =
           new GitRunner(

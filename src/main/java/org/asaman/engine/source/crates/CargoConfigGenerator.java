@@ -9,10 +9,10 @@ import org.asaman.formats.toml.TomlValueFormatter;
 /// Generates a Cargo `config.toml` that points to the vendored crates and adds rustc flags. The
 /// file goes into a parent directory of the package's source.
 ///
-/// Setting `RUSTFLAGS` instead would override the package's own flags. Cargo merges flags that come
-/// from configuration files.
+/// Cargo merges the flags in this file with the package's own flags. The `RUSTFLAGS` variable is
+/// unsuitable, because it would replace the package's flags.
 ///
-/// @param sourceConfigs the package's own `.cargo/config.toml` files
+/// @param sourceConfigs the `.cargo/config.toml` files in the package's source
 record CargoConfigGenerator(List<TomlTableReader> sourceConfigs) {
   /// Makes Cargo read crates from a local directory instead of its default registry. That
   /// directory, `crates`, is next to `.cargo`.

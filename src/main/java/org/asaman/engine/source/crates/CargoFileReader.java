@@ -1,6 +1,6 @@
 package org.asaman.engine.source.crates;
 
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -10,11 +10,11 @@ final class CargoFileReader {
   private static final int MAX_FILE_BYTES = 1 << 20;
   private static final int MAX_TOTAL_BYTES = 16 << 20;
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final String displayName;
   private long totalBytes;
 
-  CargoFileReader(CacheStore store, String displayName) {
+  CargoFileReader(DiskCacheStore store, String displayName) {
     this.store = store;
     this.displayName = displayName;
   }

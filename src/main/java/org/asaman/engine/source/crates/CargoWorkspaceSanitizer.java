@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.TomlTableReader;
@@ -15,7 +15,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Many `Cargo.toml` keys can make Cargo contact any URL, even on localhost, so only allowlisted
 /// keys are copied. The copy refers only to its own folders and to the default registry. Rust files
 /// are emptied, because Cargo only needs them to exist.
-record CargoWorkspaceSanitizer(CacheStore store) {
+record CargoWorkspaceSanitizer(DiskCacheStore store) {
   private static final Set<String> ALLOWED_TABLES =
       splitKeys(
           "package project workspace features lib bin target patch replace dependencies"
@@ -35,8 +35,8 @@ record CargoWorkspaceSanitizer(CacheStore store) {
 
   private static final String DEFAULT_REGISTRY = "crates-io";
 
-  /// The SHA-256 of the `source` URL that `Cargo.lock` uses for Cargo's default registry. The URL
-  /// is the same if a mirror replaces that registry.
+  /// The SHA-256 of the URL of Cargo's default registry, as written in the `source` fields of
+  /// `Cargo.lock`. Cargo writes this URL even when it downloads from a mirror.
   private static final String DEFAULT_SOURCE_SHA256 =
       "c19b7c6f923b580ac259164a89f2577984ad5ab09ee9d583b888f934adbbe8d0";
 
@@ -65,9 +65,9 @@ record CargoWorkspaceSanitizer(CacheStore store) {
 
   /// Returns the sanitized text of a `Cargo.toml` or `Cargo.lock`.
   ///
-  /// If the file is unsafe or invalid, its whole text is replaced by an error message. Cargo then
-  /// fails and prints that message, but only if it needs the file. Throwing here would also fail
-  /// the build for unused files, such as test fixtures.
+  /// For an unsafe or invalid file, returns an error message as the file's new text, instead of
+  /// throwing. If Cargo needs the file, Cargo fails and prints that message. This way an unused
+  /// file, such as a test fixture, cannot fail the build.
   private static String sanitizeToml(String path, String fileName, String text) {
     int depth = path.split("/", -1).length - 1;
     try {
@@ -81,11 +81,12 @@ record CargoWorkspaceSanitizer(CacheStore store) {
   }
 
   /// Removes the git URLs from a `Cargo.lock`, so that Cargo cannot contact those servers. Each git
-  /// `source` line becomes the comment `# from git`, which `fetch.py` looks for.
+  /// `source` line becomes `# from git`, so that asaman's `fetch.py` can still detect git
+  /// dependencies.
   ///
-  /// All other URLs must refer to the default registry. Backslashes are forbidden, because an
-  /// escape sequence could hide a URL. If the file breaks these rules, returns an error message
-  /// instead of its text.
+  /// Replaces the whole text with an error message if the rest of the file contains:
+  /// - a URL other than that of the default registry
+  /// - a backslash, because an escape sequence could hide a URL
   private static String sanitizeLock(String text) {
     String strippedText =
         text.replaceAll("(?m)^#.*", "")
@@ -122,8 +123,9 @@ record CargoWorkspaceSanitizer(CacheStore store) {
     }
     int dependencyKeyIndex =
         switch (topLevelKey) {
-          // Find the position of a field such as `version` in the dotted key. It is 4 in
-          // `target.PLATFORM.dependencies.NAME.version`, and 2 in `dependencies.NAME.version`.
+          // Find the zero-based position of a dependency's field in the dotted key. For example,
+          // `version` is at 2 in `dependencies.NAME.version`, and at 4 in
+          // `target.PLATFORM.dependencies.NAME.version`.
           case "target" -> 4;
           case "patch", "workspace" -> 3;
           default -> 2;

@@ -20,7 +20,7 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.digest.Digest;
@@ -37,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param environment the user's environment variables, used to find the proxy settings and the
 ///   Cargo configuration. Both may contain passwords.
 record CrateFetcher(
-    CacheStore store,
+    DiskCacheStore store,
     String python,
     PythonLdLibraryPath libraryPath,
     Map<String, String> environment,

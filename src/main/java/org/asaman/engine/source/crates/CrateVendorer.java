@@ -17,7 +17,7 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.CargoFilePaths;
@@ -36,11 +36,11 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// Cargo runs only to download uncached crates or to generate a `Cargo.lock`.
 ///
-/// @param systemFingerprint a cache key for the system that Cargo runs on
-/// @param offlineLocation the location to name in "crate not found" errors; present only in offline
-///   mode
+/// @param systemFingerprint identifies the system that Cargo runs on, for use in cache keys
+/// @param offlineLocation text for "crate not found" errors, such as `in bundle.tar`; present only
+///   in offline mode
 public record CrateVendorer(
-    CacheStore store,
+    DiskCacheStore store,
     Supplier<LocalActionExecutor> executor,
     String python,
     PythonLdLibraryPath libraryPath,
@@ -120,11 +120,11 @@ public record CrateVendorer(
         generatedLocks);
   }
 
-  /// Validates the paths of the `Cargo.lock` files that are stored in the build lock. These files
-  /// get written into the source tree, so a tampered path could overwrite source code.
+  /// Validates the paths of the generated `Cargo.lock` files that are embedded in asaman's lock
+  /// file. They get written into the source tree, so a tampered path could overwrite source code.
   ///
-  /// Each file must go next to a `Cargo.toml`. None is allowed if the package ships its own
-  /// `Cargo.lock`.
+  /// Each generated file must go next to a `Cargo.toml`. If the package ships its own `Cargo.lock`,
+  /// all generated files are rejected.
   private static void validateGeneratedLocks(Request request) {
     Set<String> allowedPaths =
         request.cargoFiles().manifests().stream()
@@ -161,10 +161,10 @@ public record CrateVendorer(
 
   /// Finds a `.crate` file in the cache by its checksum.
   ///
-  /// The checksum may come from asaman's lock file or a `.build.json` file, where an attacker could
-  /// point it at an unrelated cached file. For such a checksum, this method also checks that Cargo
-  /// originally downloaded the file under this crate's name and version. Offline mode skips that
-  /// check.
+  /// A checksum from asaman's lock file or a `.build.json` file is untrusted: an attacker could
+  /// replace it with the checksum of an unrelated cached file. For an untrusted checksum, the
+  /// cached file is accepted only if Cargo downloaded it under this crate's name and version.
+  /// Offline builds skip this check.
   private Optional<Digest> findCachedCrate(Request request, RegistryCrate crate) {
     return store
         .findBySha256(crate.sha256())

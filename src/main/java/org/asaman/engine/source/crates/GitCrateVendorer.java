@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCheckoutWriter;
@@ -31,10 +31,10 @@ import org.asaman.formats.toml.TomlValueFormatter;
 /// Checks out the whole repository, because a crate can inherit settings from its Cargo workspace.
 /// Cargo is then given a folder with a symlink to each crate.
 ///
-/// @param offlineLocation if present, downloads are disabled. Error messages use this text to say
-///   where a missing crate was expected
+/// @param offlineLocation where an offline build expects to find its crates, as text for error
+///   messages. Downloads are allowed only if this is empty
 record GitCrateVendorer(
-    CacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
+    DiskCacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
   private static final int MAX_COMMITS = 50;
   private static final String MANIFEST = "Cargo.toml";
 

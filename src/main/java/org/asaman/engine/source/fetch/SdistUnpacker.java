@@ -3,11 +3,11 @@ package org.asaman.engine.source.fetch;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.source.sdist.CargoFilePaths;
@@ -27,12 +27,12 @@ import org.asaman.formats.requirements.Release;
 
 /// Unpacks downloaded sdists into the cache. Adds any extra files that the user configured, and
 /// then applies the user's patches.
-record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSourceFetcher) {
+record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSourceFetcher) {
 
   /// Returns an sdist's metadata from the cache, or unpacks the sdist on a cache miss.
   ///
-  /// An sdist with Rust code is also unpacked again if any of its files was evicted from the cache.
-  /// asaman needs to read its Cargo files later.
+  /// For an sdist with Rust code, a cache hit also requires that all unpacked files are still
+  /// cached, because asaman reads the Cargo files later.
   ///
   /// @param settingsFile the file that `config` came from, for error messages
   SdistMetadata loadMetadata(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
@@ -44,9 +44,11 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
         .orElseGet(() -> unpack(sdist, config, settingsFile));
   }
 
-  /// Returns true if an sdist's metadata files, such as `pyproject.toml`, are still cached. They
-  /// can be evicted before the sdist's tarball, because a build from the tarball neither restores
-  /// them nor marks them as used.
+  /// Returns true if the metadata files extracted from an sdist, such as `pyproject.toml`, are
+  /// still cached.
+  ///
+  /// They can be evicted while the sdist's tarball stays cached. A build from the tarball does not
+  /// mark the extracted files as recently used, and does not cache them again.
   private boolean hasMetadataFiles(Digest tree) {
     try {
       return new MerkleTreeStore(store)
@@ -60,8 +62,8 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
     }
   }
 
-  LazilyCachedInputDirectory inputDirectory(SourcePackage source) {
-    return new LazilyCachedInputDirectory() {
+  LazyBuildInputDirectory inputDirectory(SourcePackage source) {
+    return new LazyBuildInputDirectory() {
       @Override
       public Digest directory() {
         return source.tree();

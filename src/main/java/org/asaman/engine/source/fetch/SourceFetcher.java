@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.index.DistributionFile;
@@ -46,7 +46,7 @@ import org.asaman.formats.requirements.VersionSpecifierSet;
 /// Fetches sdists from an index, a URL or a local path into the cache, verifies their hashes and
 /// reads their metadata.
 public record SourceFetcher(
-    CacheStore store,
+    DiskCacheStore store,
     PackageIndexClient index,
     Function<ProjectName, PrereleaseMode> prereleases,
     Version pythonVersion) {
@@ -153,7 +153,7 @@ public record SourceFetcher(
   }
 
   /// Writes a source tree to the cache, and returns the digest of its root directory.
-  public static Digest storeTree(SourceTree source, CacheStore store) {
+  public static Digest storeTree(SourceTree source, DiskCacheStore store) {
     return toMerkleTree(source).store(store);
   }
 
@@ -173,7 +173,7 @@ public record SourceFetcher(
   }
 
   /// Returns the package's source tree as a directory that can be passed to a sandboxed build.
-  public LazilyCachedInputDirectory inputDirectory(SourcePackage source) {
+  public LazyBuildInputDirectory inputDirectory(SourcePackage source) {
     return unpacker().inputDirectory(source);
   }
 
@@ -326,9 +326,9 @@ public record SourceFetcher(
       ProjectConfig config,
       Optional<RequirementLine> line) {
     SdistMetadata metadata = unpacker().loadMetadata(file, PackageBuildConfig.NONE, "");
-    // Without PKG-INFO, the version is parsed from the sdist's file name. Take that file name from
-    // the URL or path in the user's requirement if possible, because the file name in the build
-    // lock could be forged.
+    // If the sdist has no PKG-INFO, its version is parsed from its file name. An attacker could
+    // forge that name in the build lock file. So prefer the name from the URL or path in the user's
+    // requirement.
     String fileName =
         line.filter(_ -> metadata.release().isEmpty())
             .flatMap(SourceFetcher::archiveName)

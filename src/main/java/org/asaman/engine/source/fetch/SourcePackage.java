@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.PackageIndexClient;
@@ -29,11 +29,11 @@ import org.asaman.formats.requirements.Version;
 /// An sdist or project folder that is ready to build, with its metadata and settings.
 ///
 /// @param tree the digest of the unpacked source, including the user's patches and extra files
-/// @param config this package's options, from asaman's settings and from its requirement line
+/// @param config this package's options, from asaman's settings and from the package's line in the
+///   requirements file
 /// @param lockedUploadTime the sdist's upload time according to a lock file such as `uv.lock`
-/// @param pins this package's pinned inputs for a `--hermetic` build, such as compilers and
-///   libraries
-/// @param installer the user's uv or pip settings for this package
+/// @param pins the pinned compilers, libraries and other inputs for a `--hermetic` build
+/// @param installer the settings of the user's installer (uv or pip) for this package
 public record SourcePackage(
     ProjectName name,
     Version version,
@@ -118,8 +118,8 @@ public record SourcePackage(
         newInstaller);
   }
 
-  /// Returns the details that [LockedDistributionVerifier] needs to check this sdist against the
-  /// package index. Omits the download URL if `pinFile` is a build record or a recipe.
+  /// Returns the details needed to check this sdist against the package index. The download URL is
+  /// included only if `pinFile` is a build lock file or an offline bundle.
   public LockedDistributionVerifier.Pin toPin(
       PinnedBuildInputsFile pinFile, DistributionFile file) {
     return new LockedDistributionVerifier.Pin(
@@ -181,8 +181,10 @@ public record SourcePackage(
   }
 
   /// Returns true if compiling will probably take minutes, because the package uses Rust or is a
-  /// large sdist with native code. The guess relies on the pinned conda packages, and is false if
-  /// there are none.
+  /// large sdist with native code.
+  ///
+  /// Rust and native code are detected from the conda packages pinned for the build. Without such
+  /// pins, this method returns false.
   public boolean isLikelySlowToBuild() {
     return pins.packages().stream()
         .anyMatch(condaPackage ->
@@ -238,7 +240,7 @@ public record SourcePackage(
   }
 
   /// Passes the project's files to `reader`, with the user's patches applied.
-  public void readTextFiles(SourceTextFileReader reader, CacheStore store) {
+  public void readTextFiles(SourceTextFileReader reader, DiskCacheStore store) {
     if (isFolder() || config.changesSource()) {
       MerkleTreeStore treeStore = new MerkleTreeStore(store);
       treeStore

@@ -42,7 +42,8 @@ public record AmbiguousGitRevisionCheck(String name) {
   }
 
   /// Lists the possible meanings of an ambiguous revision name. For example, `main` can mean
-  /// `refs/tags/main` or `refs/heads/main`. Branches and commits that were never fetched count too.
+  /// `refs/tags/main` or `refs/heads/main`. The list can include a branch or commit that is missing
+  /// from the local clone.
   ///
   /// Returns an empty list if all meanings lead to the same commit.
   public List<String> findConflicts(GitRunner git) {

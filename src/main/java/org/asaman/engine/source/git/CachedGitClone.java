@@ -29,8 +29,9 @@ public final class CachedGitClone implements AutoCloseable {
   private final boolean isSubmodule;
   private final GitRemoteClient client;
 
-  /// The commit history, keyed by git's hash algorithm (SHA-1 or SHA-256). The map is filled
-  /// lazily, because asaman learns the repository's algorithm from the first object id.
+  /// The repository's commit history for each hash algorithm (SHA-1 or SHA-256). An entry is
+  /// created on first use, because asaman does not know the repository's algorithm until it sees an
+  /// object id.
   private final Map<GitObjectFormat, GitCommitHistory> historiesByFormat =
       new EnumMap<>(GitObjectFormat.class);
 
@@ -157,8 +158,8 @@ public final class CachedGitClone implements AutoCloseable {
               .flatMap(content -> GitTreeParser.parse(content, treeId.length() / 2))
               .orElseThrow(
                   () -> remote.limitError("has a malformed or oversized folder (" + treeId + ")"));
-      // Evict the least recently used trees. Keep a few (16) even if they exceed the limit, so that
-      // a huge tree is not parsed again on every lookup.
+      // Evict the least recently used git trees while the cache is too large. Always keep the last
+      // 16 trees, however large, so that a huge tree is not parsed again on every lookup.
       while (cachedEntryCount > MAX_CACHED_TREE_ENTRIES && treeCache.size() > 16) {
         cachedEntryCount -= treeCache.pollFirstEntry().getValue().size();
       }

@@ -50,8 +50,8 @@ public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Pat
     requireSubmodules(files);
   }
 
-  /// Writes a shallow checkout that contains only this commit. Skips submodules that cannot be
-  /// fetched.
+  /// Writes a shallow checkout: the commit's files and the given tags, without earlier commits.
+  /// Skips unavailable submodules instead of failing.
   void writeAvailable(LazyGitCommitTree files, List<String> tags) throws IOException {
     writeFiles(files);
     writeHistory(

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -19,7 +19,7 @@ import org.asaman.formats.problem.AsamanException;
 /// @param timeout the time limit for each git command
 /// @param maxBytes the size limit for each clone and for each exported commit
 public record GitCloneCache(
-    CacheStore store,
+    DiskCacheStore store,
     Map<String, String> environment,
     GitHostAllowlist allowedHosts,
     Duration timeout,
@@ -28,7 +28,7 @@ public record GitCloneCache(
   private static final String CACHE_SECTION = "git";
 
   public GitCloneCache(
-      CacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
+      DiskCacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
     this(
         store,
         environment,

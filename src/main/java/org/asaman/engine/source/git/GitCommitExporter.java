@@ -84,7 +84,8 @@ final class GitCommitExporter {
       file = file.resolve(name);
     }
     bytesWritten += DISK_BLOCK_BYTES;
-    // On Windows, write a symlink as a regular file that contains the target path, as git does.
+    // Create a real symlink, except on Windows. There, do as git does: write a regular file that
+    // contains the target path.
     if (entry.mode() == Mode.LINK && !OperatingSystem.isWindows()) {
       byte[] linkTarget =
           tree.readBlob(entry, Math.clamp(maxBytes - bytesWritten, 0, DISK_BLOCK_BYTES))

@@ -73,12 +73,13 @@ final class GitHttpSession implements AutoCloseable {
                 : Optional.empty());
   }
 
-  /// Downloads the given git objects as a packfile. Returns empty if the server does not support
-  /// shallow or partial clones.
+  /// Downloads the given git objects, and writes them to `pack` as a packfile.
+  ///
+  /// Returns the text part of the server's response. That text has a `shallow ID` line for each
+  /// commit whose parents were not sent. Returns empty if the server does not support shallow or
+  /// partial clones.
   ///
   /// @param depth how many commits of history to fetch; 0 when fetching blobs or trees
-  /// @return the text part of the response, with a `shallow ID` line for each commit whose parents
-  ///   were not sent
   Optional<ChildProcess.ProcessResult> fetch(
       Collection<String> ids, int depth, OutputStream pack, long maxBytes, Duration timeout) {
     List<String> arguments =

@@ -62,9 +62,9 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Creates a client, without contacting the server.
   ///
-  /// @param allowPrivate true if the user's access token may be used to read a private repository.
-  ///   For a public repository the token is always allowed, because it raises the rate limit
-  /// @param git supplies the working directory and environment for git commands
+  /// @param allowPrivate true to allow reading a private repository with the user's access token.
+  ///   Requests for a public repository may always use the token, to get a higher rate limit
+  /// @param git a runner whose working directory and environment this client reuses
   GitRemoteClient(GitCloneCache cache, GitRemote remote, boolean allowPrivate, GitRunner git) {
     this.cache = cache;
     this.sharedState = cache.sharedState();
@@ -253,10 +253,10 @@ final class GitRemoteClient implements AutoCloseable {
     return sharedState.publicRepositories.contains(effectiveUrl());
   }
 
-  /// Checks whether a GitHub repository is public, and caches a positive answer.
+  /// Checks whether a GitHub repository is public. Public repositories are remembered.
   ///
-  /// Tries GitHub's API first if the user has a token, because anonymous web requests are
-  /// rate-limited too. Falls back to the repository's web page.
+  /// Asks GitHub's API first if the user has a token. Loading the repository's web page is only the
+  /// fallback, because GitHub rate-limits such anonymous requests.
   private Kind probeVisibility() {
     Optional<Boolean> isPrivate =
         !isKnownPublic() && onGitHub && hasToken() ? fetchPrivateFlag() : Optional.empty();
@@ -296,8 +296,8 @@ final class GitRemoteClient implements AutoCloseable {
               .header("location")
               .filter(url -> url.matches(Pattern.quote(apiUrl) + "repositories/\\d+"));
       if (redirectUrl.isPresent()) {
-        // Download the redirect target to a new file. Git would treat the existing file as a
-        // partial download and resume it.
+        // Follow the redirect, and save the response under a new file name. Git would mistake the
+        // first request's file for a partial download, and resume it.
         file = folder.resolve("second");
         response = download(git, redirectUrl.get(), file);
       }
@@ -324,10 +324,10 @@ final class GitRemoteClient implements AutoCloseable {
   }
 
   /// Marks a GitHub repository as public if its web page loads without credentials. Other hosts are
-  /// skipped, because they can show a public page for private code.
+  /// skipped, because they may show a repository's page even if its code is private.
   ///
-  /// As a control, also requests a repository that does not exist, and expects a 404. This detects
-  /// servers that return a page for every URL.
+  /// Some servers return a page for every URL. To rule that out, this method also requests a
+  /// made-up repository and expects a 404.
   private Kind probeWebPage() {
     while (!isKnownPublic() && onGitHub) {
       String repositoryUrl = remoteUrl.replaceFirst("(\\.git)?/?$", "");

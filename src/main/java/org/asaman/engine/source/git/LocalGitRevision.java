@@ -92,8 +92,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
 
   /// Returns the path that a file had in this commit, even if the file was moved later.
   ///
-  /// A `.txt` file, such as `requirements.txt`, may have had another `.txt` name. Any other file,
-  /// such as `uv.lock`, is found only if it kept its name.
+  /// Follows a move only if the file kept its name, such as `uv.lock`, or if the old and new names
+  /// both end in `.txt`, as requirements files do.
   ///
   /// @param currentPath the file's path relative to the repository root
   public String findPathBeforeRename(Path currentPath) {

@@ -21,11 +21,11 @@ import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// An sdist that was repacked to be reproducible. Its bytes depend only on one timestamp and on
-/// each file's path, content and executable bit.
+/// An sdist that was repacked to be reproducible. All its files get the same timestamp. Apart from
+/// that, only their paths, contents and executable bits affect the archive.
 ///
-/// @param changes what the repacking changed, such as "set the time of 3 members"; empty if no byte
-///   changed
+/// @param changes what the repacking changed, such as "set the time of 3 members"; empty if the
+///   result is identical to the original
 public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
   private static final String SUFFIX = ".tar.gz";
 
@@ -34,8 +34,8 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     return file.toString().endsWith(SUFFIX);
   }
 
-  /// Writes a reproducible copy of `sdist` into `folder`, under the same file name. Temporary files
-  /// also go there, so nothing else may use the folder.
+  /// Repacks `sdist` reproducibly, and writes the result into `folder` under the same file name.
+  /// This method needs exclusive use of `folder`, because it also writes temporary files there.
   public static CanonicalSdist write(Path sdist, Path folder, long epochSecond) {
     return write(sdist, folder, epochSecond, Map.of());
   }

@@ -11,7 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.CanonicalTarGzWriter;
@@ -44,7 +44,7 @@ public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolder
 
   /// Checks out a commit into a temporary folder, and adds an archive of it to the cache.
   public static <T> PackedCommit<T> packCommit(
-      CacheStore store, long epochSecond, GitDirectory gitDirectory, CheckoutWriter<T> writer) {
+      DiskCacheStore store, long epochSecond, GitDirectory gitDirectory, CheckoutWriter<T> writer) {
     try (ScratchFolder scratch = store.createScratchFolder("commit")) {
       Path tree = Files.createDirectory(scratch.resolve("tree"));
       T result = writer.checkOut(tree);

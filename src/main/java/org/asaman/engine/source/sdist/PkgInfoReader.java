@@ -1,7 +1,7 @@
 package org.asaman.engine.source.sdist;
 
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.PackageMetadataHeaders;
@@ -22,7 +22,7 @@ public final class PkgInfoReader {
 
   /// Returns the name and version from PKG-INFO, or empty if the file is missing or too large.
   public static Optional<Release> readRelease(
-      SourceTree tree, CacheStore store, String archiveName) {
+      SourceTree tree, DiskCacheStore store, String archiveName) {
     try {
       return tree.findFile(PATH)
           .filter(digest -> digest.size() <= MAX_FILE_BYTES)
@@ -37,7 +37,7 @@ public final class PkgInfoReader {
     }
   }
 
-  public static Optional<String> readRequiresPython(SourceTree tree, CacheStore store) {
+  public static Optional<String> readRequiresPython(SourceTree tree, DiskCacheStore store) {
     return tree.findFile(PATH)
         .filter(digest -> digest.size() <= MAX_FILE_BYTES)
         .flatMap(digest ->

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -52,7 +52,8 @@ public record PyprojectBuildSystem(
   /// missing, or if there is only a setup.py or setup.cfg.
   ///
   /// @param archiveName the sdist's file name, for error messages
-  public static PyprojectBuildSystem read(SourceTree tree, CacheStore store, String archiveName) {
+  public static PyprojectBuildSystem read(
+      SourceTree tree, DiskCacheStore store, String archiveName) {
     Optional<Digest> file = tree.findFile(PYPROJECT);
     if (file.isPresent()) {
       return read(file.get(), store, archiveName);
@@ -69,7 +70,7 @@ public record PyprojectBuildSystem(
   /// @param subdirectory the project's path relative to the root of the checkout
   /// @param displayPath the project's path as shown in error messages
   public static PyprojectBuildSystem readFromCheckout(
-      SourceTree files, String subdirectory, CacheStore store, Path displayPath) {
+      SourceTree files, String subdirectory, DiskCacheStore store, Path displayPath) {
     try {
       return files
           .findFile(subdirectory.isEmpty() ? PYPROJECT : subdirectory + "/" + PYPROJECT)
@@ -85,7 +86,7 @@ public record PyprojectBuildSystem(
     }
   }
 
-  private static PyprojectBuildSystem read(Digest file, CacheStore store, String archiveName) {
+  private static PyprojectBuildSystem read(Digest file, DiskCacheStore store, String archiveName) {
     if (file.size() > MAX_FILE_BYTES) {
       throw AsamanException.badArchive(
           archiveName, PYPROJECT, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
@@ -26,7 +26,7 @@ public record SdistFileListing(SortedMap<String, Member> files, Set<String> syml
   public record Member(String sha256, Optional<Integer> mode, Optional<Long> time) {}
 
   /// Lists the files in an sdist. `content` is the sdist's digest in the cache.
-  public static SdistFileListing read(String fileName, Digest content, CacheStore store) {
+  public static SdistFileListing read(String fileName, Digest content, DiskCacheStore store) {
     MemberCollector members = new MemberCollector();
     SdistReader.visitMembers(members, fileName, fileName, content, store);
     return new SdistFileListing(members.files, members.symlinks);

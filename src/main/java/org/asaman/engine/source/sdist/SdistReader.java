@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
@@ -46,7 +46,7 @@ public final class SdistReader implements ArchiveMemberSink {
   /// @param fileName only its extension is used, to select the archive format
   /// @param displayName the archive's name in error messages
   public static SourceTree read(
-      String fileName, String displayName, Digest content, CacheStore store) {
+      String fileName, String displayName, Digest content, DiskCacheStore store) {
     return read(fileName, displayName, content, store, (_, _, file) -> store.put(file));
   }
 
@@ -54,16 +54,16 @@ public final class SdistReader implements ArchiveMemberSink {
       String fileName,
       String displayName,
       Digest content,
-      CacheStore store,
+      DiskCacheStore store,
       ContentWriter contentWriter) {
     SdistReader reader = new SdistReader(contentWriter, displayName);
     visitMembers(reader, fileName, displayName, content, store);
     return reader.buildTree();
   }
 
-  /// Reads a cached Rust crate as a source tree. The crate may contain both `README` and `readme`,
-  /// even if this machine's file system is case-insensitive.
-  public static SourceTree readCrate(String displayName, Digest content, CacheStore store) {
+  /// Reads a cached Rust crate as a source tree. Accepts file names that differ only in case, such
+  /// as `README` and `readme`, even on a case-insensitive file system.
+  public static SourceTree readCrate(String displayName, Digest content, DiskCacheStore store) {
     SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
     withArchiveFile(
         "crate.tar.gz",
@@ -89,7 +89,7 @@ public final class SdistReader implements ArchiveMemberSink {
       String fileName,
       String displayName,
       Digest content,
-      CacheStore store) {
+      DiskCacheStore store) {
     withArchiveFile(
         fileName,
         displayName,
@@ -109,7 +109,7 @@ public final class SdistReader implements ArchiveMemberSink {
       String fileName,
       String displayName,
       Digest content,
-      CacheStore store,
+      DiskCacheStore store,
       Consumer<Path> action) {
     try (ScratchFolder folder = store.createScratchFolder("sdist")) {
       Path archive = folder.resolve(ArchiveFileExtensions.genericSdistName(fileName));

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -23,7 +23,7 @@ public record SourceTextFileReader(
     implements ArchiveMemberSink {
   private static final int MAX_FILE_BYTES = 1 << 20;
 
-  public void readArchive(String fileName, Digest content, CacheStore store) {
+  public void readArchive(String fileName, Digest content, DiskCacheStore store) {
     SdistReader.visitMembers(this, fileName, fileName, content, store);
   }
 

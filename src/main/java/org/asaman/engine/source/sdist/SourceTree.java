@@ -48,8 +48,9 @@ public record SourceTree(SortedMap<String, Entry> entries) {
   /// Replaces the first symlink in `path` with its target. Returns empty if the path has no
   /// symlink.
   ///
-  /// Each `..` simply removes the previous path segment. This is correct, because a symlink's
-  /// parents are always real folders, and targets such as `link/../a` were rejected earlier.
+  /// A `..` in the target removes the previous path segment. That would be wrong if the segment
+  /// were a symlink, but it never is: a symlink's parents are real folders, and asaman rejects
+  /// targets such as `link/../a`.
   private Optional<String> resolveFirstSymlink(String path) {
     Deque<String> segments = new ArrayDeque<>();
     for (String name : path.split("/")) {

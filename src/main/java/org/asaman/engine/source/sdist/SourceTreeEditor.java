@@ -3,7 +3,7 @@ package org.asaman.engine.source.sdist;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.source.sdist.UnifiedDiff.FileDiff;
 import org.asaman.formats.digest.Digest;
@@ -13,9 +13,9 @@ import org.asaman.formats.digest.Digest;
 /// A conflicting change throws an `IllegalArgumentException` that names the affected path.
 public final class SourceTreeEditor {
   private final SortedMap<String, Entry> entries;
-  private final CacheStore store;
+  private final DiskCacheStore store;
 
-  public SourceTreeEditor(SourceTree tree, CacheStore store) {
+  public SourceTreeEditor(SourceTree tree, DiskCacheStore store) {
     this.entries = new TreeMap<>(tree.entries());
     this.store = store;
   }

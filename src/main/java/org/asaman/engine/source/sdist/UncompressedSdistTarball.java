@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.SandboxTarWriter;
 import org.asaman.formats.digest.Digest;
 
@@ -23,8 +23,8 @@ public record UncompressedSdistTarball(SourceTree files, Digest tar) {
   public static final Set<String> METADATA_FILES =
       Set.of("PKG-INFO", "pyproject.toml", "setup.py", "pyproject.build.toml");
 
-  /// The maximum total size of the files in a repacked sdist. The limit is needed because the
-  /// sandbox extracts the tar archive into memory.
+  /// The maximum total size of the files in the tarball. The limit is needed because the sandbox
+  /// extracts the tarball into memory.
   private static final int MAX_TOTAL_BYTES = 256 << 20;
 
   private static final int MAX_FILE_BYTES = 8 << 20;
@@ -41,7 +41,7 @@ public record UncompressedSdistTarball(SourceTree files, Digest tar) {
   /// - sdists with Rust code, whose Cargo files asaman needs to read
   /// - sdists with a hard link, or with a symlink in place of a metadata file such as PKG-INFO
   public static Optional<UncompressedSdistTarball> repack(
-      String fileName, Digest sdist, CacheStore store) {
+      String fileName, Digest sdist, DiskCacheStore store) {
     List<SourceTree> treeHolder = new ArrayList<>();
     try {
       Digest tar =
@@ -59,11 +59,11 @@ public record UncompressedSdistTarball(SourceTree files, Digest tar) {
 
   private static final class Packer implements SdistReader.ContentWriter {
     private final SandboxTarWriter tar;
-    private final CacheStore store;
+    private final DiskCacheStore store;
     private final Set<String> writtenPaths = new HashSet<>();
     private long totalBytes;
 
-    Packer(SandboxTarWriter tar, CacheStore store) {
+    Packer(SandboxTarWriter tar, DiskCacheStore store) {
       this.tar = tar;
       this.store = store;
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileStat;
@@ -22,14 +22,14 @@ import org.asaman.formats.problem.ExceptionTranslator;
 ///
 /// Each file's hash is verified the first time that a run uses the file.
 final class CondaFileLocator {
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final FileDigestCache digestCache;
   private final Map<Digest, Location> locations = new ConcurrentHashMap<>();
   private final Set<Path> corruptFolders = ConcurrentHashMap.newKeySet();
 
   private record Location(Path packageFolder, String path, boolean verified) {}
 
-  CondaFileLocator(CacheStore store) {
+  CondaFileLocator(DiskCacheStore store) {
     this.store = store;
     this.digestCache = new FileDigestCache(store, "conda packages");
   }
@@ -58,13 +58,14 @@ final class CondaFileLocator {
                 locations.putIfAbsent(file.content(), new Location(folder, path, verified)));
   }
 
-  /// Creates `target` as a hard link to the conda package file that has this digest.
+  /// Creates the file `target` with the given content. If an unpacked conda package has an
+  /// identical file, hard-links that file where possible.
   ///
-  /// If no package has such a file, copies the blob from the cache. Blobs are not hard-linked,
-  /// because a write to `target` would then corrupt them.
+  /// Otherwise copies the content from the content-addressed cache. With a hard link, a write to
+  /// `target` would corrupt that cache.
   void materialize(Digest content, Path target, boolean executable) throws IOException {
     if (locations.containsKey(content)) {
-      CacheStore.linkOrCopy(locate(content), target, executable);
+      DiskCacheStore.linkOrCopy(locate(content), target, executable);
     } else {
       FilePermissions.makeReadOnly(Files.copy(store.verifiedPath(content), target), executable);
     }
@@ -97,13 +98,13 @@ final class CondaFileLocator {
     }
     Path file = location.packageFolder().resolve(location.path());
     if (corruptFolders.contains(location.packageFolder())) {
-      throw CacheStore.corruptionError(location.packageFolder());
+      throw DiskCacheStore.corruptionError(location.packageFolder());
     }
     if (!location.verified()) {
       if (!ExceptionTranslator.tryRead(() -> digest(file)).equals(Optional.of(content))) {
         corruptFolders.add(location.packageFolder());
         store.removeFolder(location.packageFolder());
-        throw CacheStore.corruptionError(file);
+        throw DiskCacheStore.corruptionError(file);
       }
       locations.put(
           content, new Location(location.packageFolder(), location.path(), /* verified= */ true));

@@ -59,8 +59,9 @@ public record CondaPackage(String path, Digest content) {
     return subdir().equals("noarch") || subdir().equals(platform.condaSubdir());
   }
 
-  /// Returns the package name, such as `zlib`. A package for a foreign architecture gets a suffix,
-  /// as in `zlib:linux-aarch64`, because a cross-build can use both.
+  /// Returns the package name, such as `zlib`. If the package cannot run on the build machine,
+  /// appends its platform: `zlib:linux-aarch64`. This keeps names unique when a cross-build needs
+  /// zlib for two architectures.
   public String qualifiedName() {
     return name() + (runsOn(LinuxTargetPlatform.BUILD_HOST) ? "" : ":" + subdir());
   }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
@@ -33,7 +33,10 @@ import org.asaman.formats.requirements.PortablePath;
 /// @param forRootfs true if the packages will form the sandbox's root file system; false if they
 ///   only add compilers to an existing system
 record CondaPackageCache(
-    CacheStore store, RattlerCondaClient client, CondaFileLocator fileLocator, boolean forRootfs) {
+    DiskCacheStore store,
+    RattlerCondaClient client,
+    CondaFileLocator fileLocator,
+    boolean forRootfs) {
   /// Matches files that builds do not need: metadata, manuals, locales and compilers for other
   /// languages.
   private static final Pattern UNUSED_FILES =
@@ -68,8 +71,10 @@ record CondaPackageCache(
     return "conda-" + tree.hash();
   }
 
-  /// Registers an already unpacked package with `fileLocator`. Returns false if the package is
-  /// missing from the cache or corrupt. A corrupt package folder is deleted.
+  /// Tries to reuse an unpacked conda package from the cache. On success, tells the
+  /// [CondaFileLocator] where the package's files are.
+  ///
+  /// Returns false if the package's folder is missing or corrupt. A corrupt folder is deleted.
   private boolean tryReuse(Digest tree) {
     Optional<Path> folder =
         findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasAllDirectories(tree));
@@ -99,8 +104,8 @@ record CondaPackageCache(
           cachedFolder.isPresent()
               ? cachedFolder.get()
               : store.commitFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
-      // commitFolder normally moves `unpackedFolder` into the cache. If the folder is still here,
-      // another process cached the package first. Mark that process's copy as not yet verified.
+      // The last argument says whether `folder` is known to be intact. It is false if commitFolder
+      // did not move our copy, because another process cached the package first.
       fileLocator.addPackage(
           tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
       store.putValue(cacheKey(pkg), tree);
@@ -110,8 +115,8 @@ record CondaPackageCache(
     }
   }
 
-  /// Deletes unused files from an unpacked conda package, and fixes hard-coded install paths in the
-  /// remaining files. Returns the digest of the resulting folder.
+  /// Prepares an unpacked conda package for use in builds, and returns the folder's digest. Deletes
+  /// files that builds do not need, such as manuals, and rewrites hard-coded install paths.
   private Digest prepareFiles(Path folder) throws IOException {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
     CondaPrefixRelocator relocator =

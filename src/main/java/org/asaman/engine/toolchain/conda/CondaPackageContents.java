@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// The shared libraries and pkg-config modules that a conda package provides.
@@ -21,7 +21,8 @@ public record CondaPackageContents(
   private static final Pattern REQUIRES_PATTERN =
       Pattern.compile("(?m)^Requires(?:\\.private)? *+:(.*)");
 
-  static CondaPackageContents read(Digest tree, CacheStore store, CondaFileLocator fileLocator) {
+  static CondaPackageContents read(
+      Digest tree, DiskCacheStore store, CondaFileLocator fileLocator) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     CondaPackageContents contents = new CondaPackageContents(new TreeMap<>(), new TreeMap<>());
     if (treeStore.readEntries(tree).get("lib") instanceof Node.Folder(Digest lib)) {

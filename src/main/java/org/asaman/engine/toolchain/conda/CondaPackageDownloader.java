@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -26,7 +26,7 @@ final class CondaPackageDownloader {
 
   private static final long LARGE_DOWNLOAD_BYTES = 50_000_000;
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final RattlerCondaClient client;
   private final CondaFileLocator fileLocator;
   private final Optional<String> offlineSource;
@@ -41,7 +41,7 @@ final class CondaPackageDownloader {
   private record UnpackKey(CondaPackage pkg, boolean forRootfs) {}
 
   CondaPackageDownloader(
-      CacheStore store,
+      DiskCacheStore store,
       RattlerCondaClient client,
       CondaFileLocator fileLocator,
       Optional<String> offlineSource,
@@ -161,11 +161,12 @@ final class CondaPackageDownloader {
     return !store.has(pkg.content()) || !isFromChannel(pkg);
   }
 
-  /// Returns true if asaman has a record of downloading this package from the conda channel.
-  /// Offline runs skip the check and return true.
+  /// Returns true if the cache records that this package was downloaded from the conda channel.
   ///
   /// Without this check, a malicious lock file could list the hash of any cached file, and asaman
   /// would install that file as a package.
+  ///
+  /// Always returns true in an offline run, which cannot download from the channel.
   private boolean isFromChannel(CondaPackage pkg) {
     return offlineSource.isPresent() || store.findValue(downloadKey(pkg)).isPresent();
   }

@@ -120,9 +120,9 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
         .getBytes(ISO_8859_1);
   }
 
-  /// Replaces conda's placeholder install path in a binary file. Paths that are not in
-  /// [#BINARY_PATH_MAPPINGS] move to `/usr`. Each changed C string is padded with NUL bytes to keep
-  /// its original length.
+  /// Replaces conda's placeholder install path with `/usr` in a binary file.
+  /// [#BINARY_PATH_MAPPINGS] lists the exceptions: for example, `PLACEHOLDER/etc` becomes `/etc`.
+  /// Each changed C string is padded with NUL bytes to keep its original length.
   private static String replaceInBinary(String content, String placeholder) {
     return Pattern.compile(Pattern.quote(placeholder) + "[^\0]*+")
         .matcher(content)

@@ -2,7 +2,7 @@ package org.asaman.engine.toolchain.conda;
 
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageBuildConfig;
 
@@ -24,11 +24,11 @@ public record CondaRequirement(Kind kind, String requirement) {
     /// requested version cannot be installed, the conda solver picks another version or skips the
     /// library.
     FOUND,
-    /// A version constraint on a package that another requirement already installs. The conda
-    /// solver drops the constraint if it cannot be satisfied.
+    /// Limits the version of a package that is installed anyway, because something else requires
+    /// it. The conda solver ignores a limit that cannot be met.
     BOUND,
-    /// Alternative conda package names for a library that asaman does not know, such as
-    /// `libfoo|foo`. The solver picks the first that exists, skipping Python packages.
+    /// Guessed conda package names for an unknown native library, such as `libfoo|foo`. The solver
+    /// picks the first package that is available and does not depend on Python.
     GUESSED;
 
     public CondaRequirement of(String requirement) {
@@ -45,7 +45,7 @@ public record CondaRequirement(Kind kind, String requirement) {
   /// Returns the conda requirements to install for `platform`, which may be none. For example, a
   /// cross-build installs `cmake` only for the build machine, and `libffi` only for the target.
   Stream<CondaRequirement> forPlatform(
-      LinuxTargetPlatform platform, PlatformBuildStrategy strategy) {
+      LinuxTargetPlatform platform, NativeOrCrossBuildStrategy strategy) {
     return strategy.translateRequirement(platform, requirement, isTool()).map(kind::of);
   }
 

@@ -12,8 +12,8 @@ import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.ClasspathResources;
@@ -22,7 +22,7 @@ import org.asaman.formats.resource.ClasspathResources;
 /// glibc comes from the sysroot package.
 ///
 /// Edit with care: any change to the layout can change the bytes of the wheels built in it.
-record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
+record CondaRootfsAssembler(DiskCacheStore store, CondaFileLocator fileLocator) {
   private static final String SYSROOT = LinuxTargetPlatform.BUILD_HOST.sysroot();
 
   /// Maps each symlink's path to its target. The targets are relative, so they also resolve when
@@ -71,13 +71,13 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
     String triple = spec.platform().triple("conda");
-    List<PlatformBuildStrategy.UnpackedPackage> packages = new ArrayList<>();
+    List<NativeOrCrossBuildStrategy.UnpackedPackage> packages = new ArrayList<>();
     SequencedMap<CondaPackage, Digest> targetTrees = new LinkedHashMap<>();
     packageTrees.forEach((pkg, tree) -> {
       SortedMap<String, Node> topLevelEntries = treeStore.readEntries(tree);
       Node info = topLevelEntries.remove("info");
       Digest treeWithoutInfo = store.put(new MerkleTreeDirectory(topLevelEntries).toBytes());
-      packages.add(new PlatformBuildStrategy.UnpackedPackage(pkg.subdir(), treeWithoutInfo));
+      packages.add(new NativeOrCrossBuildStrategy.UnpackedPackage(pkg.subdir(), treeWithoutInfo));
       if (pkg.runsOn(spec.platform())) {
         targetTrees.put(pkg, treeWithoutInfo);
         if (info instanceof Node.Folder(Digest folder) && spec.rules().bundlesExtraFiles()) {

@@ -14,12 +14,12 @@ public record CondaSolverResult(
     List<HeldBackPackage> heldBack) {
   /// A library for which the solver could not pick the newest version.
   ///
-  /// @param requiredBy the conda package that needs an older version; empty if the build itself
-  ///   does
+  /// @param requiredBy the conda package that requires an older version; empty if the Python
+  ///   package being built requires the older version
   /// @param requirement the constraint that rules out the newest version, such as `libxml2 <2.14`;
   ///   empty if no single constraint is to blame
-  /// @param isAfterCutoff true if the newest version is too recent for a setting such as
-  ///   `--exclude-newer`
+  /// @param isAfterCutoff true if the newest version was published after a cutoff date, such as the
+  ///   `--exclude-newer` date
   public record HeldBackPackage(
       String name,
       String newestVersion,

@@ -26,13 +26,13 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.PerKeyMutex;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
@@ -47,7 +47,7 @@ import org.asaman.formats.requirements.Version;
 public final class CondaToolchainProvider {
   private static final String CUTOFF_PREFIX = "@before ";
 
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final RattlerCondaClient client;
   private final Optional<String> offlineSource;
   private final CondaFileLocator fileLocator;
@@ -61,11 +61,11 @@ public final class CondaToolchainProvider {
 
   /// Creates a provider, or throws if this machine is not x86-64 Linux.
   ///
-  /// @param offlineSource if present, downloads are disabled. The text names the `--bundle` archive
-  ///   in error messages
+  /// @param offlineSource the `--bundle` archive of an offline build, as text for error messages.
+  ///   Downloads are allowed only if this is empty
   /// @param cutoff conda packages published after this date are ignored
   public CondaToolchainProvider(
-      CacheStore store,
+      DiskCacheStore store,
       RattlerCondaClient client,
       Optional<String> offlineSource,
       Supplier<Optional<Instant>> cutoff,
@@ -190,7 +190,7 @@ public final class CondaToolchainProvider {
       PinnedToolchain sharedToolchain,
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
-    PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
+    NativeOrCrossBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
     List<String> outputLines = new ArrayList<>();
     for (LinuxTargetPlatform platform : strategy.platforms()) {
       Stream<String> exactRequirements =
@@ -234,8 +234,8 @@ public final class CondaToolchainProvider {
     return queryUpgrade(toolchain, requirements, packages, "move ");
   }
 
-  /// Finds the given packages that are older than the conda channel's newest version. Each result
-  /// names the constraint that blocks the upgrade, if known.
+  /// Checks which of the given packages have a newer version on the conda channel. Returns those
+  /// packages, each with the constraint that blocks its upgrade, if known.
   public List<CondaSolverResult.HeldBackPackage> findHeldBack(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
@@ -364,8 +364,8 @@ public final class CondaToolchainProvider {
         lines -> lines);
   }
 
-  /// Like [#findLibraries], but combines the native libraries of all versions of the project. The
-  /// cached result does not expire.
+  /// Returns the native libraries that any version of a Python package depends on, according to
+  /// conda-forge. The result is cached and does not expire.
   public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
     return query(
         RattlerCondaClient.Task.LIBRARIES,
@@ -377,9 +377,9 @@ public final class CondaToolchainProvider {
 
   /// Returns the pinned conda packages that nothing requires, directly or transitively.
   ///
-  /// A dependency counts as required if any version of a needed package declares it. Checking only
-  /// the pinned version could reject valid pins, because conda-forge edits dependency lists after
-  /// publishing.
+  /// This method follows the dependencies of all versions of a package, not just the pinned
+  /// version. conda-forge edits dependency lists after publishing, so the pinned version may no
+  /// longer list a dependency that it had when it was locked.
   public List<CondaPackage> findUnneeded(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
@@ -401,7 +401,7 @@ public final class CondaToolchainProvider {
   /// Returns the requirements that no package in the toolchain satisfies.
   public List<String> findUnsatisfied(
       PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
-    PlatformBuildStrategy strategy = toolchain.spec().buildStrategy();
+    NativeOrCrossBuildStrategy strategy = toolchain.spec().buildStrategy();
     List<String> unsatisfiedRequirements = new ArrayList<>();
     for (LinuxTargetPlatform platform : strategy.platforms()) {
       List<String> constraints = constraintArguments(requirements, platform, strategy).toList();
@@ -446,10 +446,10 @@ public final class CondaToolchainProvider {
         .map(text -> text.lines().toList())
         .orElseGet(() -> {
           List<String> violations = new ArrayList<>();
-          PlatformBuildStrategy strategy = toolchain.spec().buildStrategy();
+          NativeOrCrossBuildStrategy strategy = toolchain.spec().buildStrategy();
           for (LinuxTargetPlatform platform : strategy.platforms()) {
-            LibraryVersionCheck versionCheck =
-                new LibraryVersionCheck(
+            NativeLibraryVersionCheck versionCheck =
+                new NativeLibraryVersionCheck(
                     new MerkleTreeStore(store),
                     fileLocator,
                     toolchain.spec(),
@@ -482,15 +482,15 @@ public final class CondaToolchainProvider {
   private static Stream<String> constraintArguments(
       Collection<CondaRequirement> requirements,
       LinuxTargetPlatform platform,
-      PlatformBuildStrategy strategy) {
+      NativeOrCrossBuildStrategy strategy) {
     return requirements.stream()
         .filter(requirement -> requirement.kind() != CondaRequirement.Kind.GUESSED)
         .flatMap(requirement -> requirement.forPlatform(platform, strategy))
         .map(requirement -> "bound " + requirement.requirement());
   }
 
-  /// Returns the names of `libraries` and their transitive dependencies, which are the packages
-  /// that a wheel may bundle.
+  /// Returns the names of the conda packages that a wheel may bundle: the given libraries and their
+  /// transitive dependencies.
   public Set<String> findLinkablePackages(
       PinnedToolchain toolchain, Collection<CondaRequirement> libraries) {
     return findTransitiveClosure(
@@ -537,8 +537,8 @@ public final class CondaToolchainProvider {
     return LocalDate.now(ZoneOffset.UTC).toString();
   }
 
-  /// Downloads what an offline build needs: the toolchain's packages, and py-rattler to unpack
-  /// them. Returns a map from digest to file name.
+  /// Downloads the toolchain's conda packages for an offline build. Also downloads py-rattler, the
+  /// library that unpacks them. Returns the downloaded files' names by digest.
   public Map<Digest, String> downloadOfflineFiles(PinnedToolchain toolchain) {
     downloader.download(toolchain);
     Map<Digest, String> files =
@@ -608,7 +608,8 @@ public final class CondaToolchainProvider {
 
   /// Runs a query with the conda client, and parses the output. Caches the output if it is valid.
   ///
-  /// @param cacheDate today's date to cache the output until tomorrow, or `""` to cache it forever
+  /// @param cacheDate part of the cache key. Pass today's date to make the cached output expire
+  ///   tomorrow, or `""` to keep it valid forever
   private <T> T query(
       RattlerCondaClient.Task task,
       List<String> arguments,

@@ -68,14 +68,14 @@ public enum HermeticBuildRules {
                     + "; upgrade asaman"));
   }
 
-  /// Returns true if the text form of a [ToolchainSpec] must state this revision, as in
-  /// `python=3.13,rules=2`. `rules=1` is the default, and is never written.
+  /// Returns true if a toolchain string must name this revision of the build rules, as in
+  /// `python=3.13,rules=2`. Revision 1 is the default, and is always omitted.
   public boolean isExplicitInSpec() {
     return this != FIRST;
   }
 
-  /// Returns true if this revision of the build rules allows several Python versions and platforms
-  /// in one build lock.
+  /// Returns true if this revision of the build rules lets one build lock file cover several Python
+  /// versions and platforms.
   public boolean supportsMultiTargetLock() {
     return this != FIRST;
   }
@@ -86,8 +86,9 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if the auditwheel step also copies license files into the wheel. If so, that step
-  /// also honors the user's `include` and `system-libraries` settings.
+  /// Returns true if asaman does two extra things when it repairs a wheel with auditwheel:
+  /// - It copies license files into the wheel.
+  /// - It applies the user's `include` and `system-libraries` settings.
   public boolean bundlesExtraFiles() {
     return this != FIRST;
   }
@@ -105,9 +106,9 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if the build lock may pin a library under the name that the project declares,
-  /// such as `jpeg`. Later revisions of the rules require asaman's substitute, such as
-  /// `libjpeg-turbo`.
+  /// Returns true if asaman's lock file may pin a library that asaman normally replaces with
+  /// another. For example, if a project asks for `jpeg`, revision 1 accepts `jpeg`, but later
+  /// revisions require `libjpeg-turbo`.
   public boolean allowsUnmappedLibraries() {
     return this == FIRST;
   }

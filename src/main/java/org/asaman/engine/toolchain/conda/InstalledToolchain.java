@@ -6,25 +6,25 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
 /// A set of compilers that is unpacked in the cache, ready for use in a sandboxed build.
-public final class InstalledToolchain implements LazilyCachedInputDirectory {
+public final class InstalledToolchain implements LazyBuildInputDirectory {
   private static final String FOLDER = "/toolchain";
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final CondaFileLocator fileLocator;
   private final Digest directory;
   private final Lazy<Path> folder = new Lazy<>(this::findOrMaterialize);
   private volatile boolean blobsStored;
 
-  InstalledToolchain(CacheStore store, CondaFileLocator fileLocator, Digest directory) {
+  InstalledToolchain(DiskCacheStore store, CondaFileLocator fileLocator, Digest directory) {
     this.store = store;
     this.fileLocator = fileLocator;
     this.directory = directory;
@@ -66,7 +66,7 @@ public final class InstalledToolchain implements LazilyCachedInputDirectory {
 
   /// Writes a toolchain's file tree to a folder below `cacheSubfolder`, and returns that folder.
   static Path materialize(
-      CacheStore store, Digest directory, String cacheSubfolder, CondaFileLocator fileLocator) {
+      DiskCacheStore store, Digest directory, String cacheSubfolder, CondaFileLocator fileLocator) {
     try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
       Path folder = scratch.resolve("tree");
       Map<Path, Digest> digestsByPath = new HashMap<>();

@@ -11,10 +11,10 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// Do not rename this record or its fields: its `toString()` is part of a cache key.
 ///
-/// @param packages the compilers and libraries, as conda packages
-/// @param switches the names of environment variables that switch on optional extension modules, as
-///   in `WITH_CYTHON=1`
-/// @param wraps the source archives that the package's Meson `.wrap` files refer to
+/// @param packages the conda packages that provide the compilers and libraries
+/// @param switches environment variable names such as `WITH_CYTHON`. Each variable is set to 1 to
+///   enable optional extension modules
+/// @param wraps the source archives of Meson subprojects, as declared in `.wrap` files
 public record PackagePins(
     List<CondaPackage> packages, List<String> switches, List<MesonWrapArchive> wraps) {
   /// Matches the environment variables that tell a build to compile optional extension modules,
@@ -25,10 +25,10 @@ public record PackagePins(
 
   public static final PackagePins NONE = new PackagePins(List.of(), List.of());
 
-  /// Sorts the conda packages and the environment variables.
+  /// Sorts `packages` and `switches`. A switch is an environment variable that enables extension
+  /// modules, such as `WITH_CYTHON`.
   ///
-  /// @throws IllegalArgumentException if `switches` has an unsupported environment variable. Only
-  ///   variables that enable extension modules, such as `WITH_CYTHON`, are supported
+  /// @throws IllegalArgumentException if `switches` contains any other kind of variable
   public PackagePins {
     packages = packages.stream().sorted(Comparator.comparing(CondaPackage::path)).toList();
     switches = switches.stream().map(PackagePins::requireValidSwitch).sorted().toList();

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.files.ExtractionDirectory;
@@ -48,7 +48,7 @@ public final class RattlerCondaClient {
   private static final int MIN_PYTHON_MINOR = 10;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final PackageIndexClient index;
   private final PythonInterpreter interpreter;
   private final Supplier<SortedMap<String, String>> networkVariables;
@@ -97,7 +97,7 @@ public final class RattlerCondaClient {
   /// @param networkVariables the proxy and certificate environment variables for the conda solver's
   ///   process. The solver needs them if parts of the channel's index are on another host
   public RattlerCondaClient(
-      CacheStore store,
+      DiskCacheStore store,
       PackageIndexClient index,
       PythonInterpreter interpreter,
       Supplier<SortedMap<String, String>> networkVariables,

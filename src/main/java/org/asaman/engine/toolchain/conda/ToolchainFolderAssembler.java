@@ -4,14 +4,14 @@ import java.util.List;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Merges unpacked conda packages into one toolchain folder, and exposes their programs under
 /// standard names, such as `gcc` for `x86_64-conda-linux-gnu-gcc`.
-record ToolchainFolderAssembler(CacheStore store) {
+record ToolchainFolderAssembler(DiskCacheStore store) {
   /// The toolchain subfolder that is put on a build's `PATH`.
   static final String PROGRAMS_FOLDER = "path";
 

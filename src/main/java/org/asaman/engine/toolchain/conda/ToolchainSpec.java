@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.BuiltInPackageSettings;
@@ -34,9 +34,9 @@ public record ToolchainSpec(
 
   private static final String RULES_PREFIX = ",rules=";
 
-  /// Matches a cross-compilation toolchain string, which ends in
-  /// `,platform=TARGET,builder=BUILD_MACHINE`. The string names the build machine's platform too,
-  /// because a cross-compiled wheel differs from a natively compiled one.
+  /// Matches the text form of a cross-compilation toolchain, such as
+  /// `gcc=14.2,platform=linux-aarch64,builder=linux-x86_64`. The build machine's platform
+  /// (`builder`) is included because cross-compiling and native compiling produce different wheels.
   private static final Pattern PLATFORMS_PATTERN =
       Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
 
@@ -73,10 +73,10 @@ public record ToolchainSpec(
     }
   }
 
-  /// Validates the spec.
+  /// Validates the toolchain's settings. Only a toolchain that includes Python (as with
+  /// `--hermetic`) may have non-default values for `rules` and `platform`.
   ///
-  /// @throws IllegalArgumentException if a version is malformed, or if a spec without Python sets
-  ///   build rules or a target platform
+  /// @throws IllegalArgumentException if that restriction is violated, or if a version is malformed
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
     if ((rules.isExplicitInSpec() || platform != LinuxTargetPlatform.BUILD_HOST)
@@ -158,8 +158,8 @@ public record ToolchainSpec(
     return new ToolchainSpec(versions, newPlatform, rules);
   }
 
-  public PlatformBuildStrategy buildStrategy() {
-    return PlatformBuildStrategy.of(platform);
+  public NativeOrCrossBuildStrategy buildStrategy() {
+    return NativeOrCrossBuildStrategy.of(platform);
   }
 
   /// Returns asaman's built-in build settings for well-known packages, such as numpy and lxml.

@@ -14,15 +14,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.ClasspathResources;
 
-/// Assembles the `/usr` folder for cross-compiling Arm wheels on x86-64. It mixes conda packages of
-/// both architectures.
-///
-/// `/usr/bin` holds x86-64 programs. They load their libraries from the folder of the x86-64 glibc,
-/// and ignore Arm libraries.
-///
-/// `/usr/include` and `/usr/lib` hold the Arm headers and libraries to compile against.
-///
-/// The same Python version is installed for both architectures, with one shared standard library.
+/// Assembles the `/usr` folder for cross-compiling Arm wheels on x86-64. The folder mixes conda
+/// packages of both architectures:
+/// - `/usr/include` and `/usr/lib` hold the Arm headers and libraries to compile against.
+/// - `/usr/bin` holds x86-64 programs. They ignore the Arm libraries, and find their own next to
+///   the x86-64 glibc.
+/// - The same Python version is installed for both architectures, with one shared standard library.
 record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
   private static final String HELPER_FOLDER = "libexec/asaman/";
   static final List<String> HELPER_FILES = List.of("disguise.sh", "disguise.c", "emulator.sh");
@@ -40,8 +37,8 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     return ClasspathResources.text("engine/cross/" + name);
   }
 
-  /// Reads a helper script. For a free-threaded Python, rewrites paths in the script such as
-  /// `python3.14` to `python3.14t`.
+  /// Reads a helper script. For a free-threaded Python, adjusts the paths in the script: for
+  /// example, `python3.14` becomes `python3.14t`.
   private static String readResource(String name, PythonVersionName python) {
     return python.freeThreaded()
         ? readResource(name)
@@ -50,13 +47,14 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
         : readResource(name);
   }
 
-  Digest buildTree(List<PlatformBuildStrategy.UnpackedPackage> packages, String python) {
+  Digest buildTree(List<NativeOrCrossBuildStrategy.UnpackedPackage> packages, String python) {
     Digest buildHostTree = mergePackages(packages, LinuxTargetPlatform.BUILD_HOST.condaSubdir());
     Digest targetTree = mergePackages(packages, target.condaSubdir());
     Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
-    // Take programs from the build machine's packages, because they must run on this CPU. Leave out
-    // scripts such as xml2-config, which must print the target platform's compiler flags.
+    // Programs must run on this CPU, so take them from the build machine's packages. Scripts such
+    // as xml2-config are the exception. They print compiler flags, so they must come from the
+    // target platform's packages.
     programs.addDirectory(
         "bin",
         storeDirectory(listEntries(buildHostTree, "bin", name -> !name.matches(".*[-_]config"))));
@@ -81,10 +79,10 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
   }
 
   private Digest mergePackages(
-      List<PlatformBuildStrategy.UnpackedPackage> packages, String subdir) {
+      List<NativeOrCrossBuildStrategy.UnpackedPackage> packages, String subdir) {
     return packages.stream()
         .filter(pkg -> pkg.subdir().equals(subdir))
-        .map(PlatformBuildStrategy.UnpackedPackage::tree)
+        .map(NativeOrCrossBuildStrategy.UnpackedPackage::tree)
         .reduce(storeDirectory(new TreeMap<>()), treeStore::merge);
   }
 

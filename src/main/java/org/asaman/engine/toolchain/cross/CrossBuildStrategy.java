@@ -18,7 +18,7 @@ import org.asaman.formats.wheel.WheelName;
 /// cross-compilation support. Build tools run natively; only Arm programs run in QEMU.
 ///
 /// Edit with care: any change can alter the bytes of cross-built wheels.
-record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuildStrategy {
+record CrossBuildStrategy(LinuxTargetPlatform platform) implements NativeOrCrossBuildStrategy {
   @Override
   public List<LinuxTargetPlatform> platforms() {
     return List.of(platform, LinuxTargetPlatform.BUILD_HOST);
@@ -79,8 +79,9 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
     return Optional.of("/usr/" + CrossBuildRootfsAssembler.TARGET_PYTHON);
   }
 
-  /// Converts the x86-64 path of a library to add to a wheel into its Arm equivalent. Of the
-  /// libraries that asaman adds by default, only `libsndfile` is named differently on Arm.
+  /// Converts a library's x86-64 path to its Arm path, so that the library can be added to an Arm
+  /// wheel. Of the libraries that asaman adds by default, only `libsndfile` has a different name on
+  /// Arm.
   @Override
   public String adaptIncludedPath(String path) {
     return path.replace("/libsndfile_x86_64.so", "/libsndfile_arm64.so");

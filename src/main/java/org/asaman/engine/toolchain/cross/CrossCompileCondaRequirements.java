@@ -8,9 +8,9 @@ import org.asaman.formats.config.PackageBuildConfig;
 /// The conda packages that a cross-build installs for one requirement, split by platform. Programs
 /// are installed for the build machine, and libraries for the target.
 record CrossCompileCondaRequirements(List<String> forBuildHost, List<String> forTarget) {
-  /// Conda packages that count as programs, even if they are requested as libraries. They are
-  /// installed for the build machine's architecture. Any other program that is requested as a
-  /// library runs in QEMU.
+  /// Well-known build programs. They are installed for the build machine's architecture, even if
+  /// the user lists them under `libraries`. Other programs listed there are installed for the
+  /// target architecture, and run in the QEMU emulator.
   private static final Set<String> PROGRAMS =
       Set.of(
           "autoconf automake bison cmake flex git go libtool m4 make meson nasm ninja nodejs perl pkg-config swig"
@@ -37,8 +37,8 @@ record CrossCompileCondaRequirements(List<String> forBuildHost, List<String> for
       case "binutils_impl_PLATFORM" -> buildHostOnly(crossName + constraint);
       case "gfortran_impl_PLATFORM" ->
           new CrossCompileCondaRequirements(List.of(crossName), List.of("libgfortran5"));
-      // Rust's standard library must have the same version as the compiler. Require rust-std 1.71
-      // or later, because older conda packages do not enforce this.
+      // Rust's standard library must have the same version as the compiler. Conda's `rust-std`
+      // package enforces that match only since version 1.71, so exclude older versions.
       case "rust" -> buildHostOnly(requirement, "rust-std-" + target.triple("unknown") + " >=1.71");
       default ->
           isTool || PROGRAMS.contains(name)

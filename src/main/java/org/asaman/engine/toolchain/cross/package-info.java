@@ -2,5 +2,5 @@
 /// native build tools with Arm libraries and pretends to be an Arm machine, so packages need no
 /// cross-compilation support.
 ///
-/// Start at [PlatformBuildStrategy].
+/// Start at [NativeOrCrossBuildStrategy].
 package org.asaman.engine.toolchain.cross;

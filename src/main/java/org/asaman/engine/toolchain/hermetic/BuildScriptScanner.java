@@ -19,9 +19,11 @@ record BuildScriptScanner(String text) {
   private static final String NAME_REGEX = "([A-Za-z][\\w.+-]{0,60}+)";
   private static final String QUOTED_NAME_REGEX = "['\"]" + NAME_REGEX + "(?:['\"]| ?[<>=])";
 
-  /// Matches libraries for which asaman never guesses a conda package of the same name. Most are
-  /// part of libc, a compiler or a non-Linux system. Others, such as CUDA, are very large
-  /// downloads.
+  /// For an unknown library `foo`, asaman normally guesses that the conda package is `libfoo` or
+  /// `foo`. This pattern matches the libraries for which it makes no guess.
+  ///
+  /// Most of them are part of libc, a compiler or a non-Linux system. Others, such as CUDA, are
+  /// very large downloads.
   private static final Pattern NEVER_GUESSED =
       Pattern.compile(
           "(lib)?(.|dl|rt|util|p?threads?|gcc.*|iconv|intl|python.*|pkg.*|cu(da|blas|dnn|fft|rand|solver|sparse).*|nv.*|nccl|mkl.*|torch.*|tensorflow.*|\\w+32|socket|iphlpapi|shlwapi|winmm|bcrypt|psapi|ntdll|pdh|powrprof|userenv|version|msvcrt|kvm|devstat|kstat|perfstat|execinfo)");

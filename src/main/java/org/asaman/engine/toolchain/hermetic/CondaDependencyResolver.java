@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -21,7 +21,7 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -35,7 +35,7 @@ import org.asaman.formats.requirements.Version;
 /// @param index the package index with the sdists and their published wheels
 /// @param cachePolicy whether to reuse cached conda-forge query results
 public record CondaDependencyResolver(
-    CacheStore store,
+    DiskCacheStore store,
     CondaToolchainProvider toolchainProvider,
     PinnedToolchain sharedToolchain,
     PackageIndexClient index,
@@ -187,7 +187,7 @@ public record CondaDependencyResolver(
   private Optional<Problem> diagnoseMissingLibraryVersion(
       SourcePackage source, Set<CondaRequirement> requirements) {
     Version version = source.release().version().withoutLocal();
-    PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
+    NativeOrCrossBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
     for (CondaRequirement requirement : requirements) {
       String library = PackageBuildConfig.libraryName(requirement.requirement());
       if (!requirement.requirement().equals(library + "==" + version)) {

@@ -16,8 +16,8 @@ import org.asaman.formats.sbom.KnownNativeLibrary;
 /// A library such as `libxml2` is upgraded only for the wheels that bundle it. A tool such as a
 /// compiler is upgraded in every build that uses it.
 ///
-/// @param sharedToolchain the default conda packages of all builds. These defaults stay unchanged,
-///   and each affected build pins the newer version separately
+/// @param sharedToolchain the conda packages that all builds share. The upgrade does not change
+///   this toolchain. Instead, each affected build gets its own pin for the newer version
 public record CondaPackageUpgradeFilter(
     Set<ProjectName> names,
     BundledLibraryFinder bundledLibraries,
@@ -25,8 +25,8 @@ public record CondaPackageUpgradeFilter(
   /// Returns true if `--upgrade` may change the compilers or libraries used to build the given
   /// Python package.
   ///
-  /// Only libraries bundled in the wheel are upgraded. Until the wheel is built, all pinned
-  /// libraries count as bundled.
+  /// A library is upgraded only if the package's wheel bundles it. If the wheel is not built yet,
+  /// this method assumes that the wheel bundles every pinned library.
   public boolean mayChange(LockedPackage lockedPackage) {
     return names.stream()
         .anyMatch(name -> !packagesToUpgrade(name, lockedPackage, Optional.empty()).isEmpty());
@@ -46,10 +46,11 @@ public record CondaPackageUpgradeFilter(
   }
 
   /// Returns the conda packages to upgrade for `--upgrade NAME`. For example, `--upgrade libxml2`
-  /// selects `libxml2` and `libxml2-devel`. Skips a library that is not bundled in the wheel.
+  /// selects `libxml2` and `libxml2-devel`. A library is skipped if the wheel built from
+  /// `lockedPackage` does not bundle it.
   ///
-  /// @param expectedLibraries the libraries that are assumed to be bundled if the wheel has not
-  ///   been built yet
+  /// @param expectedLibraries the libraries that this wheel is expected to bundle; used if the
+  ///   wheel has not been built yet
   List<CondaPackage> packagesToUpgrade(
       ProjectName name, LockedPackage lockedPackage, Optional<Set<String>> expectedLibraries) {
     if (lockedPackage.pins().packages().isEmpty()) {

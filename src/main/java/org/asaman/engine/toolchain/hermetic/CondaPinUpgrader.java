@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -19,12 +19,13 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Upgrades conda packages, such as OpenSSL, that are pinned for building one Python package.
+/// Upgrades selected conda packages, such as OpenSSL, in the pinned build environment of one Python
+/// package.
 ///
-/// Changes as few other conda packages as possible. If the newest version cannot be used, tells the
-/// user why.
+/// Changes as few other conda packages as possible. If a selected package cannot be upgraded to its
+/// newest version, tells the user why.
 public record CondaPinUpgrader(
-    CacheStore store,
+    DiskCacheStore store,
     CondaToolchainProvider toolchainProvider,
     Map<String, String> markers,
     CondaPackageUpgradeFilter upgradeFilter,
@@ -94,10 +95,11 @@ public record CondaPinUpgrader(
         .toList();
   }
 
-  /// Prints the package that blocks the upgrade of each library.
+  /// Tells the user which conda package blocks the upgrade of each library.
   ///
-  /// Avoids naming the library's own subpackages if possible. For example, `libxml2-devel` always
-  /// requires the same version of `libxml2`, so it is not the real cause.
+  /// If several packages block an upgrade, prefers one that is not part of the library itself. For
+  /// example, `libxml2-devel` always requires the matching version of `libxml2`, so it is not the
+  /// real cause.
   private void report(
       List<CondaSolverResult.HeldBackPackage> heldBack,
       PinnedToolchain toolchain,

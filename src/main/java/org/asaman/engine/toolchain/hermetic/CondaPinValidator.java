@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -22,12 +22,12 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
-/// Rejects unneeded conda packages and environment variables in a build lock. Each one must be
-/// required by the package's source code or by the user's settings.
+/// Rejects unneeded conda packages and environment variables in a build lock file. Each one must be
+/// required by the source code being built, or by the user's settings.
 ///
 /// Also checks that the pinned library versions satisfy the user's `libraries` setting.
 public final class CondaPinValidator {
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final CondaToolchainProvider toolchainProvider;
   private final Map<String, String> markers;
 
@@ -36,7 +36,7 @@ public final class CondaPinValidator {
   private boolean channelUnreachable;
 
   public CondaPinValidator(
-      CacheStore store, CondaToolchainProvider toolchainProvider, Map<String, String> markers) {
+      DiskCacheStore store, CondaToolchainProvider toolchainProvider, Map<String, String> markers) {
     this.store = store;
     this.toolchainProvider = toolchainProvider;
     this.markers = markers;
@@ -45,8 +45,8 @@ public final class CondaPinValidator {
   /// Throws if `pinFile` lists a conda package or environment variable that the build does not
   /// need.
   ///
-  /// This method is synchronized to avoid duplicate work: concurrent builds usually pin the same
-  /// packages, so later threads can reuse the first thread's cached result.
+  /// Concurrent builds usually pin the same packages. This method is synchronized so that only the
+  /// first thread checks those packages, and the others reuse the cached result.
   public synchronized void validate(
       PinnedBuildInputsFile pinFile,
       SourcePackage source,
@@ -58,7 +58,8 @@ public final class CondaPinValidator {
         throw pinFile.invalidPin(source.subject() + ": its source has no switch " + name);
       }
     }
-    // `asaman bundle` checked the conda packages when it created the offline bundle.
+    // Skip the conda package checks for an offline bundle. `asaman bundle` already ran them when it
+    // created the bundle.
     if (pinFile.kind() == PinnedBuildInputsFile.Kind.BUNDLE) {
       return;
     }
@@ -109,8 +110,9 @@ public final class CondaPinValidator {
 
   /// Throws if the pinned conda packages violate a version constraint in the `libraries` setting.
   ///
-  /// Strict mode, which is used to verify wheels, also checks the versions of Python and the
-  /// compilers. Ordinary builds skip that check to avoid waiting for these packages to download.
+  /// When verifying wheels (strict mode), also checks the versions of Python and the compilers.
+  /// Ordinary builds skip this extra check, because it would have to wait until Python and the
+  /// compilers are downloaded.
   private void checkVersionConstraints(
       PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
@@ -119,9 +121,9 @@ public final class CondaPinValidator {
     List<CondaRequirement> constraints =
         new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
     if (pinFile.strict()) {
-      // Skip glibc (SYSROOT), whose version was already checked when the build lock was parsed.
-      // Checking it here could give a false error: `findViolations` rejects duplicates of a
-      // library's files, and both glibc and other packages ship `iconv`.
+      // Skip glibc (SYSROOT). Its version was already checked when the build lock file was parsed.
+      // Also, `findViolations` could report a false conflict, because glibc and other packages each
+      // ship a file named `iconv`.
       spec.versions().keySet().stream()
           .filter(component -> component != ToolchainSpec.Component.SYSROOT)
           .filter(component -> component != ToolchainSpec.Component.RUST || collector.needsRust())
@@ -144,15 +146,17 @@ public final class CondaPinValidator {
 
   /// Returns the pinned conda packages that the build does not need.
   ///
-  /// First rules out the compilers and the libraries in the user's settings. Only if packages
-  /// remain does it run the slow library detection, which scans the source and queries conda-forge.
+  /// Detecting the needed libraries is slow, because it scans the source and queries conda-forge.
+  /// Detection is therefore skipped if every pin is already needed for a compiler, or for a library
+  /// that the user configured.
   private List<CondaPackage> findUnneeded(
       PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
       PinnedToolchain toolchain,
       CachePolicy cachePolicy) {
-    // Always allow `git` if the pins come from a build record or a recipe. Builds of local projects
-    // need git, and a build record does not say whether the wheel came from a local project.
+    // Count `git` as needed if the pins come from a `.build.json` file or a recipe (a file of build
+    // instructions). The wheel may have been built from a local project, which needs git, and
+    // `.build.json` does not record whether it was.
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(
@@ -177,9 +181,9 @@ public final class CondaPinValidator {
         requirements.addAll(collector.detectUnmappedLibraries(condaForgeLibraries));
       }
     }
-    // A needed package can require more packages through its pkg-config (.pc) files. Add those
-    // until no more are found. Read only the files of needed packages, so that an injected package
-    // cannot vouch for itself.
+    // A conda package can require further packages in its pkg-config (.pc) files. Add those
+    // requirements until no new ones appear. Ignore the .pc files of `unneededPackages`, or a
+    // package that an attacker pinned could declare itself as required.
     do {
       unneededPackages = toolchainProvider.findUnneeded(toolchain, requirements, CachePolicy.USE);
     } while (!unneededPackages.isEmpty()

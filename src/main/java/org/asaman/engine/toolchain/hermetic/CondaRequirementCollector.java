@@ -81,11 +81,12 @@ record CondaRequirementCollector(
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ false);
   }
 
-  /// Returns every native library that the package might need. The libraries in a build lock are
-  /// validated against this list.
+  /// Returns every native library that the package might need. The libraries in a build lock file
+  /// are validated against this list.
   ///
-  /// Libraries found in the source files count even if conda-forge already lists the package's
-  /// libraries. A build lock therefore stays valid when conda-forge's metadata changes.
+  /// Includes the libraries found by scanning the source files, even if conda-forge's metadata
+  /// lists the package's libraries. Otherwise a change to that metadata could invalidate an
+  /// existing build lock file.
   List<CondaRequirement> detectAllCandidates(Function<Release, List<String>> condaForgeLibraries) {
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ true);
   }
@@ -122,8 +123,9 @@ record CondaRequirementCollector(
                         .noneMatch(declaredBaseNames::contains));
     Stream<CondaRequirement> impliedLibraries =
         Stream.of(
-                // Add the libraries that asaman's defaults.toml lists for this package. Do so even
-                // for build locks older than that file, because they may pin these libraries too.
+                // Add the libraries that asaman's defaults.toml lists for this package. Even a
+                // build lock file written before asaman had these defaults may pin these libraries,
+                // so always add them.
                 release.flatMap(sourceRelease ->
                     HermeticBuildRules.SECOND
                         .defaults(LinuxTargetPlatform.BUILD_HOST)
@@ -149,11 +151,12 @@ record CondaRequirementCollector(
             .flatMap(CondaRequirementCollector::applyLibraryMapping));
   }
 
-  /// Returns the project's native libraries under the names that its `pyproject.toml` or
-  /// conda-forge gives them.
+  /// Returns the project's native libraries exactly as its `pyproject.toml` or conda-forge lists
+  /// them.
   ///
-  /// asaman normally substitutes some of them, such as `libjpeg-turbo` for `jpeg`. Build locks with
-  /// revision 1 of the build rules may still pin the original packages.
+  /// asaman normally maps some libraries to replacements, such as `jpeg` to `libjpeg-turbo`. This
+  /// method skips that mapping, because old build lock files (`HermeticBuildRules.FIRST`) may still
+  /// pin the original libraries.
   List<CondaRequirement> detectUnmappedLibraries(
       Function<Release, List<String>> condaForgeLibraries) {
     return removeOverridden(

@@ -24,8 +24,9 @@ enum KnownNativeDependencies {
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 
-  /// Returns the conda packages needed for every name that matches `nameFilter`. For example, the
-  /// library `blas` needs `openblas`. Returns `Optional.empty()` if no known name matches.
+  /// Finds the rows of `needs.tsv` whose name matches `nameFilter`, and returns the conda packages
+  /// that they list. For example, the library `blas` gives `openblas`. Returns `Optional.empty()`
+  /// if no row matches.
   Optional<List<String>> findPackages(Predicate<String> nameFilter) {
     return ROWS.stream()
         .filter(row -> row.get(0).equalsIgnoreCase(name()) && nameFilter.test(row.get(1)))

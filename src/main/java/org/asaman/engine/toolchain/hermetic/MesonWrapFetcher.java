@@ -93,8 +93,8 @@ public record MesonWrapFetcher(
 
   private SourcePackage withWraps(List<MesonWrapArchive> wraps) {
     if (!wraps.isEmpty()) {
-      // The subproject archives are later added to the cached copy of the source tree, so make sure
-      // that this copy is complete.
+      // Copy all of the package's source files into the cache now. A later step adds the subproject
+      // archives to that cached source tree.
       sourceFetcher.inputDirectory(source).storeFiles();
     }
     return source.with(new PackagePins(source.pins().packages(), source.pins().switches(), wraps));
@@ -129,8 +129,9 @@ public record MesonWrapFetcher(
 
   /// Returns the subproject archives that the package's Meson `.wrap` files declare.
   ///
-  /// @param includeVendored true to also list subprojects whose code is already in the source tree.
-  ///   An sdist may contain a subproject that its git repository lacks
+  /// @param includeVendored true to also list vendored subprojects, whose code is already in the
+  ///   source tree. A subproject can be vendored in a package's sdist, and still need a download
+  ///   when the package is built from git
   private List<Download> findDownloads(boolean includeVendored) {
     if (new MerkleTreeStore(sourceFetcher.store())
             .findFile(source.tree(), source.resolveProjectPath("meson.build"))

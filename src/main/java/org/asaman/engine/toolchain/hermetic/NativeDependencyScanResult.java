@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SourceTextFileReader;
@@ -58,7 +58,7 @@ record NativeDependencyScanResult(
       Pattern.compile(
           "(?m)(?:^|['\"])[ \\t]*+(?:#[ \\t]*+(ifndef|if|el|endif)|(?:#[ \\t]*+include|cdef extern from)[ \\t]*+[<\"']{1,2}([\\w./+-]{1,100}))");
 
-  static NativeDependencyScanResult of(SourcePackage source, CacheStore store) {
+  static NativeDependencyScanResult of(SourcePackage source, DiskCacheStore store) {
     // The number is a cache version. Increment it after changing the scanner or the package names
     // in `system-packages.tsv`.
     Digest key = Digest.ofUtf8("source scan 4\n" + source.tree() + source.config().directory());
@@ -66,7 +66,7 @@ record NativeDependencyScanResult(
         store, key, NativeDependencyScanResult.class, () -> scan(source, store));
   }
 
-  private static NativeDependencyScanResult scan(SourcePackage source, CacheStore store) {
+  private static NativeDependencyScanResult scan(SourcePackage source, DiskCacheStore store) {
     List<String> paths = new ArrayList<>();
     NavigableSet<String> headers = new TreeSet<>();
     NavigableSet<CondaRequirement> scriptRequirements =

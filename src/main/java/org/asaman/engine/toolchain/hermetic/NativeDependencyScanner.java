@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockHeader;
@@ -45,10 +45,10 @@ public final class NativeDependencyScanner {
           "(?:(?:dep|pkg):(?:generic|github/[\\w.-]+)|(?:dep:virtual/|virtual:)(?:compiler|interface))/(\\w[\\w.+-]*)(?:@([^;]*+))?\\s*+(?:;(.*))?");
 
   private final SourcePackage source;
-  private final CacheStore store;
+  private final DiskCacheStore store;
   private final Lazy<NativeDependencyScanResult> scan;
 
-  public NativeDependencyScanner(SourcePackage source, CacheStore store) {
+  public NativeDependencyScanner(SourcePackage source, DiskCacheStore store) {
     this.source = source;
     this.store = store;
     this.scan = new Lazy<>(() -> NativeDependencyScanResult.of(source, store));
@@ -71,10 +71,11 @@ public final class NativeDependencyScanner {
   }
 
   /// Reads `pyproject.build.toml`, which pins the project's build tools. Returns empty if the file
-  /// is missing or invalid.
+  /// is missing, and throws if it is too large.
   ///
-  /// Throws instead if the file is too large, or is an invalid `--hermetic` lock. Without that
-  /// lock's pinned compilers, native code would pass verification more easily.
+  /// An invalid file counts as missing, unless it was created with `--hermetic`. Then this method
+  /// throws, because ignoring the file would weaken verification: native code is checked less
+  /// strictly if no compilers are pinned.
   public Optional<MultiTargetBuildLock> readProjectLock() {
     if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
@@ -133,8 +134,9 @@ public final class NativeDependencyScanner {
     return readSetupPy().contains(program) && !hasBuildRequirement(program);
   }
 
-  /// Returns the `[external]` requirements of `pyproject.toml` (PEP 725) in conda syntax. Skips
-  /// those with a false marker. Returns no value if the table is absent.
+  /// Returns the requirements in the `[external]` table of `pyproject.toml` (PEP 725), in conda
+  /// syntax. Skips requirements whose environment marker does not match. Returns `Optional.empty()`
+  /// if there is no such table.
   Optional<List<String>> readExternalRequirements(Map<String, String> markers) {
     return readPyproject()
         .optionalTable("external")
@@ -161,8 +163,8 @@ public final class NativeDependencyScanner {
   /// Converts a PEP 725 version range to conda syntax. A bare `3.1` becomes `=3.1`, which allows
   /// any 3.1.x.
   ///
-  /// Returns an empty string for invalid text. Otherwise a package could pass a URL to conda in
-  /// place of a version.
+  /// Returns an empty string if the range is invalid. This stops a malicious package from passing a
+  /// URL to conda in place of a version.
   private static String toCondaConstraint(String versions) {
     String text = versions.replaceAll("\\s", "").replaceFirst("^v?(?=\\d)", "=");
     return text.length() <= 100 && (text + ",").matches("(([<>]=?|[=!~]?=)\\d[\\w.*]*+,)+")

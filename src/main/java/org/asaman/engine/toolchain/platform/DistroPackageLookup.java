@@ -171,8 +171,8 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
     return findPackage(Distribution.CONDA_FORGE, kind, name);
   }
 
-  /// Returns the distribution's package that provides `name`. If a header such as `a/b/c.h` is not
-  /// in `system-packages.tsv`, looks up its folders instead: `a/b/`, then `a/`.
+  /// Looks up in `system-packages.tsv` which distro package provides a dependency, such as a
+  /// header. If the header `a/b/c.h` is not listed, tries its folders: `a/b/`, then `a/`.
   private static Optional<String> findPackage(Distribution distro, Kind kind, String name) {
     Optional<String> packageName =
         Optional.ofNullable(TableHolder.ROWS_BY_KEY.get(kind.lookupKey(name)))

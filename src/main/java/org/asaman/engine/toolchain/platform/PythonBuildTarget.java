@@ -12,8 +12,9 @@ import org.asaman.formats.config.PythonVersionName;
 public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
   /// Creates a target from a Python version and a platform name such as `linux-aarch64`.
   ///
-  /// Unknown platforms, such as macOS, get `linux-x86_64` as a placeholder. This is safe, because a
-  /// build lock never mixes such a platform with other platforms.
+  /// An unknown platform, such as macOS, gets `linux-x86_64` as a placeholder. The placeholder
+  /// cannot clash with a real Linux target, because a build lock file for such a platform lists no
+  /// other platform.
   public static PythonBuildTarget of(String python, String platform) {
     return new PythonBuildTarget(
         python, LinuxTargetPlatform.find(platform).orElse(LinuxTargetPlatform.BUILD_HOST));

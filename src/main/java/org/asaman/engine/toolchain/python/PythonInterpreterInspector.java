@@ -104,9 +104,9 @@ record PythonInterpreterInspector(
     LibpythonFinder libraryFinder = new LibpythonFinder(programRunner);
     ChildProcess.ProcessResult result = runScript(program, "describe.py");
     if (result.exitCode() != 0) {
-      // Python may have failed because it could not find libpython. Retry with the user's
-      // LD_LIBRARY_PATH, and ask Python where its binary is, since `program` may be a wrapper. Then
-      // use that location to find libpython.
+      // Python may have failed to find libpython. To locate libpython, asaman needs the path of the
+      // real Python binary, but `program` may be a wrapper. So start Python with the user's
+      // LD_LIBRARY_PATH, and let it report the path of its binary.
       PythonLdLibraryPath callerLibraryPath = LibpythonFinder.fromEnvironment(environment);
       ChildProcess.ProcessResult retryResult =
           callerLibraryPath.folders().isEmpty()
@@ -144,12 +144,12 @@ record PythonInterpreterInspector(
     }
   }
 
-  /// Returns the files to watch for changes, such as the Python binary and `pyvenv.cfg`. A change
-  /// invalidates the cached information about the interpreter.
+  /// Returns the files that the cached interpreter information depends on, such as the Python
+  /// binary and `pyvenv.cfg`.
   ///
-  /// An empty result disables caching. This applies to a Python from `--root`. It also applies to a
-  /// wrapper script other than a pyenv shim, because the script could start a different Python next
-  /// time.
+  /// Returns empty, which disables caching, for:
+  /// - a Python in a `--root` image
+  /// - a wrapper script (except a pyenv shim), because it could start a different Python next time
   private Optional<List<Path>> cacheDependencies(Path program, JsonNode info) {
     Path binary = Path.of(info.path("binary").asString(""));
     Path folder = program.resolveSibling("");

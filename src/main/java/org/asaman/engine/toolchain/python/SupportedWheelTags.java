@@ -28,8 +28,8 @@ public record SupportedWheelTags(
   private static final Map<Integer, String> LEGACY_MANYLINUX_PREFIXES =
       Map.of(17, "manylinux2014_", 12, "manylinux2010_", 5, "manylinux1_");
 
-  /// The oldest OS release to compute wheel tags for. The same number serves both systems: glibc
-  /// 2.17 on Linux (asaman's minimum), and kernel version 17 on macOS.
+  /// The oldest OS release to compute wheel tags for. On Linux, 17 means glibc 2.17, the oldest
+  /// that asaman supports. On macOS, it means Darwin kernel version 17.
   private static final int OLDEST_OS_RELEASE = 17;
 
   private static final int NEWEST_OS_RELEASE = 60;

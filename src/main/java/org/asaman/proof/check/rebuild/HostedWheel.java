@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -20,7 +20,7 @@ record HostedWheel(
     WheelName name, Path file, Digest digest, WheelFacts facts, Optional<Problem> refusal) {
 
   /// @param folder is made, and holds the file
-  static HostedWheel of(Digest digest, WheelName name, Path folder, CacheStore store) {
+  static HostedWheel of(Digest digest, WheelName name, Path folder, DiskCacheStore store) {
     try {
       Path file = Files.createDirectory(folder).resolve(name.fileName());
       store.materialize(digest, file);

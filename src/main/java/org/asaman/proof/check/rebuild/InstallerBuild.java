@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
@@ -37,7 +37,7 @@ final class InstallerBuild {
       return List.of();
     }
     PublishedWheelRebuilder.RebuiltWheel made = rebuild.judged().made();
-    CacheStore store = builds.store();
+    DiskCacheStore store = builds.store();
     try {
 
       PublishedWheelRebuilder.RebuiltWheel usual =

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.Comparer;
@@ -21,7 +21,8 @@ import org.asaman.proof.same.WheelComparison;
 import org.asaman.proof.tree.WheelTree;
 
 /// Holds wheels that were made against a hosted one.
-record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<Project> source) {
+record Judge(
+    DiskCacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<Project> source) {
   /// More files than these are not named by a grade.
   private static final int MOST_NAMED = 3;
 

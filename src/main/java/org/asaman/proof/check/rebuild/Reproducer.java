@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.event.ProgressListener;
@@ -34,7 +34,7 @@ import org.asaman.proof.tree.SdistTree;
 /// @param mostTries how many recipes are tried for one wheel; with none it is only looked for
 /// @param machineCode whether to prove machine code with the publisher's compiler
 public record Reproducer(
-    CacheStore store,
+    DiskCacheStore store,
     HostedWheels hostedWheels,
     Pythons pythons,
     int mostTries,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.digest.Digest;
@@ -24,7 +24,7 @@ public final class TwoWheels {
       Digest published,
       PublishedWheelRebuilder.RebuiltWheel built,
       Supplier<Project> source,
-      CacheStore store) {
+      DiskCacheStore store) {
     try (ScratchFolder folder = store.createScratchFolder("compare")) {
       HostedWheel wheel = HostedWheel.of(published, name, folder.resolve("published"), store);
       return new Judge(store, wheel, new SdistContent(Map.of()), source)

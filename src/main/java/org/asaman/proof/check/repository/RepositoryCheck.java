@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
@@ -65,7 +65,7 @@ public final class RepositoryCheck {
 
   /// @throws MachineSetupException if git is not installed
   public RepositoryCheck(
-      CacheStore store,
+      DiskCacheStore store,
       PackageIndexClient index,
       GitRepositoryConfig config,
       Map<String, String> environment,

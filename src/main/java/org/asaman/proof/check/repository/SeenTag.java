@@ -3,7 +3,7 @@ package org.asaman.proof.check.repository;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
@@ -14,7 +14,7 @@ import org.asaman.proof.model.RepositoryOutcome.Reason;
 
 /// Remembers where a release's tag first pointed. A move fails every later run, so that a retry
 /// cannot hide it.
-record SeenTag(CacheStore store, GitRemote remote, Release release) {
+record SeenTag(DiskCacheStore store, GitRemote remote, Release release) {
   /// @param tagged the release's tag today
   Optional<Obstacle> check(GitRefs refs, Optional<CommitSearch.Candidate> tagged) {
     Digest key = Digest.ofUtf8("tag of a release 1 " + remote.canonicalUrl() + " " + release);

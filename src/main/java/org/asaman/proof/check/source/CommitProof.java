@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
@@ -284,7 +284,7 @@ public record CommitProof(
     return e.problem();
   }
 
-  private CacheStore store() {
+  private DiskCacheStore store() {
     return pythons.getFirst().store();
   }
 }

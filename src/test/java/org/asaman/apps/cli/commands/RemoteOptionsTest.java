@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions.Server;
@@ -188,7 +188,7 @@ final class RemoteOptionsTest {
   }
 
   private TargetSystem system() {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       return TargetSystem.of(
           PythonInterpreter.probe("python3", System.getenv()),
           new SharedBuildResources("asaman", Path.of("uv"), store, Map.of()),

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.PipConfigReader;
@@ -31,13 +31,13 @@ final class LastRunCacheTest {
   private final Map<String, String> variables = new HashMap<>();
   @TempDir Path cache;
   @TempDir Path project;
-  private CacheStore store;
+  private DiskCacheStore store;
 
   /// Simulates a command that reads some files and environment variables, and caches its result.
   /// The reads happen on a worker thread, to check that they are tracked across threads.
   @BeforeEach
   void cacheRun() throws Exception {
-    store = CacheStore.open(cache);
+    store = DiskCacheStore.open(cache);
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
     SharedBuildResources resources = newResources();
     LastRunCache runCache = new LastRunCache(resources, List.of(), _ -> {});

@@ -16,7 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,13 +29,13 @@ class OutputFolderTest {
 
   @TempDir private Path folder;
   private Path wheels;
-  private CacheStore store;
+  private DiskCacheStore store;
   private Digest wheel;
 
   @BeforeEach
   void open() throws IOException {
     wheels = Files.createDirectory(folder.resolve("wheels"));
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
     wheel = store.put("wheel".getBytes(UTF_8));
   }
 

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -33,12 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BuildRequirementResolverTest {
   @TempDir Path folder;
-  private CacheStore store;
+  private DiskCacheStore store;
   private Path findLinks;
 
   @BeforeEach
   void openStore() {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
     findLinks = folder.resolve("my links");
   }
 

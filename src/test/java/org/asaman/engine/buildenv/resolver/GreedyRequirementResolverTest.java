@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
@@ -37,11 +37,11 @@ class GreedyRequirementResolverTest {
       List.of("0.9", "1.0", "1.0.post1", "1.5", "2.0rc1", "2.0", "2.1", "3.dev1");
 
   @TempDir Path folder;
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void openStore() {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
@@ -56,7 +56,7 @@ class GreedyRequirementResolverTest {
     for (int seed = 0; seed < cases; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       try (FakeIndex server = new FakeIndex();
-          CacheStore caseStore = CacheStore.open(folder.resolve("store" + seed))) {
+          DiskCacheStore caseStore = DiskCacheStore.open(folder.resolve("store" + seed))) {
         for (String name : NAMES) {
           for (String version : VERSIONS) {
             addRandomRelease(server, name, version, random);

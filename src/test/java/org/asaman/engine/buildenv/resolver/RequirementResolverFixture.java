@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
@@ -51,12 +51,12 @@ public final class RequirementResolverFixture {
     Needed.require(available, description);
   }
 
-  public static UvRunner uv(CacheStore store, Supplier<IndexConfiguration> indexes) {
+  public static UvRunner uv(DiskCacheStore store, Supplier<IndexConfiguration> indexes) {
     return new UvRunner(uvBinary(), "test", store, indexes, System.getenv());
   }
 
   /// Returns a runner whose uv binary does not exist, so any attempt to run uv fails.
-  public static UvRunner missingUv(CacheStore store, Supplier<IndexConfiguration> indexes) {
+  public static UvRunner missingUv(DiskCacheStore store, Supplier<IndexConfiguration> indexes) {
     return new UvRunner(Path.of("/no/such/uv"), "test", store, indexes, Map.of());
   }
 
@@ -86,7 +86,7 @@ public final class RequirementResolverFixture {
 
   /// Downloads the wheel of each pinned requirement into the cache.
   public static List<BuildToolWheel> downloadWheels(
-      CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
+      DiskCacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
     PackageIndexOptions options =
         new PackageIndexOptions(
             Optional.empty(),

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
@@ -106,7 +106,7 @@ class UvRunnerTest {
     String externalWheelName = "bar-1.0-py3-none-any.whl";
     Map<String, String> userEnvironment =
         Map.of("PATH", System.getenv("PATH"), "NETRC", netrc.toString(), "HOME", folder.toString());
-    try (CacheStore store = CacheStore.open(folder.resolve("store"));
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
         FakeIndex otherHost = new FakeIndex().requiring("a login");
         FakeIndex index = new FakeIndex().requiring("Basic bWU6c2UlYy9yQHQ=")) {
       URI externalUrl = otherHost.url("/files/" + externalWheelName);
@@ -163,7 +163,7 @@ class UvRunnerTest {
 
   @Test
   void detectsUvVersion() {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       UvRunner uv =
           UvRunner.of(RequirementResolverFixture.uvBinary(), store, this::configuration, Map.of());
 
@@ -173,7 +173,7 @@ class UvRunnerTest {
 
   @Test
   void reportsMissingUvWithHint() {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       AsamanException e =
           catchThrowableOfType(
               AsamanException.class,

@@ -28,7 +28,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
@@ -55,7 +55,7 @@ class BuildEnvironmentFactoryTest {
     RequirementResolverFixture.deleteSymlinks(folder);
   }
 
-  private List<PinnedBuildRequirement> resolvePins(CacheStore store) {
+  private List<PinnedBuildRequirement> resolvePins(DiskCacheStore store) {
     IndexConfiguration indexes = RequirementResolverFixture.findLinksConfig(findLinks);
     return RequirementResolverFixture.resolver(
             RequirementResolverFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
@@ -67,7 +67,7 @@ class BuildEnvironmentFactoryTest {
         .pins();
   }
 
-  private List<BuildToolWheel> downloadWheels(CacheStore store) {
+  private List<BuildToolWheel> downloadWheels(DiskCacheStore store) {
     return RequirementResolverFixture.downloadWheels(
         store, RequirementResolverFixture.findLinksConfig(findLinks), resolvePins(store));
   }
@@ -76,12 +76,12 @@ class BuildEnvironmentFactoryTest {
     return factory.materialize("foo 1.0", factory.create("foo 1.0", wheels), wheels).folder();
   }
 
-  private BuildEnvironmentFactory newFactory(CacheStore store) {
+  private BuildEnvironmentFactory newFactory(DiskCacheStore store) {
     IndexConfiguration indexes = RequirementResolverFixture.findLinksConfig(findLinks);
     return new BuildEnvironmentFactory(RequirementResolverFixture.uv(store, () -> indexes), PYTHON);
   }
 
-  private static BuildEnvironmentFactory newFactoryWithoutUv(CacheStore store) {
+  private static BuildEnvironmentFactory newFactoryWithoutUv(DiskCacheStore store) {
     UvRunner missingUv =
         RequirementResolverFixture.missingUv(
             store,
@@ -106,10 +106,10 @@ class BuildEnvironmentFactoryTest {
   void createsSameEnvironmentInDifferentCacheFolders() {
     BuildEnvironment first;
     BuildEnvironment second;
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       first = newFactory(store).create("foo 1.0", downloadWheels(store));
     }
-    try (CacheStore store = CacheStore.open(folder.resolve("quite another/place"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("quite another/place"))) {
       second = newFactory(store).create("bar 1.0", downloadWheels(store));
     }
 
@@ -119,7 +119,7 @@ class BuildEnvironmentFactoryTest {
 
   @Test
   void doesNotEmbedInstallPathInFiles() throws IOException {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       BuildEnvironment environment = newFactory(store).create("foo 1.0", downloadWheels(store));
 
       BuildEnvironmentFactory factory = newFactory(store);
@@ -151,7 +151,7 @@ class BuildEnvironmentFactoryTest {
 
   @Test
   void createsRelocatableVenv() throws Exception {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Path venv = materialize(newFactory(store), downloadWheels(store));
       Path movedVenv = folder.resolve("moved");
       run(Path.of("/bin/cp"), "-a", venv.toString(), movedVenv.toString());
@@ -171,7 +171,7 @@ class BuildEnvironmentFactoryTest {
   void newlineInFileNameCannotCreatePycFileOutsideVenv() throws Exception {
     Path outsideModule = Files.writeString(folder.resolve("other.py"), "answer = 42\n");
     Path venv = Files.createDirectory(folder.resolve("tree"));
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Digest content = store.put(new byte[0]);
       String path = PYTHON.sitePackages() + "/a\n" + outsideModule;
       BuildEnvironment environment =
@@ -179,14 +179,14 @@ class BuildEnvironmentFactoryTest {
               content,
               List.of(new BuildEnvironment.Entry.File(path, /* executable= */ false, content)));
       new PythonBytecodeCache(store, PYTHON)
-          .writeBytecode(environment, new AppendOnlyDirectory(venv));
+          .writeBytecode(environment, new CachingSubfolderCreator(venv));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
   }
 
   @Test
   void normalizesPermissionsTimestampsAndBytecode() throws Exception {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Path venv = materialize(newFactory(store), downloadWheels(store));
 
       try (Stream<Path> paths = Files.walk(venv)) {
@@ -222,11 +222,11 @@ class BuildEnvironmentFactoryTest {
   void reusesCachedVenvWithoutRunningUv() throws IOException {
     BuildEnvironment first;
     List<BuildToolWheel> wheels;
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       wheels = downloadWheels(store);
       first = newFactory(store).create("foo 1.0", wheels);
     }
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       BuildEnvironmentFactory factory = newFactoryWithoutUv(store);
 
       BuildEnvironment second = factory.create("bar 1.0", wheels.reversed());
@@ -238,7 +238,7 @@ class BuildEnvironmentFactoryTest {
 
   @Test
   void createsEmptyVenvWithoutUv() throws Exception {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       BuildEnvironmentFactory factory = newFactoryWithoutUv(store);
       BuildEnvironment environment = factory.create("foo 1.0", List.of());
       Path venv = materialize(factory, List.of());
@@ -260,11 +260,11 @@ class BuildEnvironmentFactoryTest {
   @Test
   void rejectsWheelChangedSinceResolution() throws IOException {
     List<PinnedBuildRequirement> pins;
-    try (CacheStore store = CacheStore.open(folder.resolve("resolved"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("resolved"))) {
       pins = resolvePins(store);
     }
     writeWheel(findLinks, "low", "2.0", "Requires-Dist: evil");
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       AsamanException e =
           catchThrowableOfType(
               AsamanException.class,
@@ -293,7 +293,7 @@ class BuildEnvironmentFactoryTest {
         zip.write(new byte[1 << 20]);
       }
     }
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       BuildToolWheel template = downloadWheels(store).getFirst();
       BuildToolWheel wheel =
           new BuildToolWheel(
@@ -315,7 +315,7 @@ class BuildEnvironmentFactoryTest {
   void rejectsWheelCorruptedInCache() throws IOException {
     List<BuildToolWheel> wheels;
     Path cachedWheel;
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       wheels = downloadWheels(store);
       cachedWheel = store.verifiedPath(wheels.getFirst().digest());
     }
@@ -323,7 +323,7 @@ class BuildEnvironmentFactoryTest {
     byte[] bytes = Files.readAllBytes(cachedWheel);
     bytes[bytes.length / 2] ^= 1;
     Files.write(cachedWheel, bytes);
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       AsamanException e =
           catchThrowableOfType(
               AsamanException.class, () -> newFactory(store).create("foo 1.0", wheels));
@@ -337,8 +337,8 @@ class BuildEnvironmentFactoryTest {
 
   @Test
   void twoThreadsCanCreateSameVenvAtOnce() throws Exception {
-    try (CacheStore firstStore = CacheStore.open(folder.resolve("store"));
-        CacheStore secondStore = CacheStore.open(folder.resolve("store"));
+    try (DiskCacheStore firstStore = DiskCacheStore.open(folder.resolve("store"));
+        DiskCacheStore secondStore = DiskCacheStore.open(folder.resolve("store"));
         var executor = Executors.newVirtualThreadPerTaskExecutor()) {
       List<BuildToolWheel> wheels = downloadWheels(firstStore);
       var first = executor.submit(() -> materialize(newFactory(firstStore), wheels));
@@ -354,7 +354,7 @@ class BuildEnvironmentFactoryTest {
     Path venv = Files.createDirectory(folder.resolve("tree"));
     Files.writeString(venv.resolve("module.py"), "");
     Files.createSymbolicLink(venv.resolve("__pycache__"), folder);
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       assertThat(BuildEnvironment.snapshot(venv, store).entries())
           .extracting(BuildEnvironment.Entry::path)
           .containsExactly("module.py");
@@ -366,7 +366,7 @@ class BuildEnvironmentFactoryTest {
     Path outsideFolder = Files.createDirectory(folder.resolve("elsewhere"));
     String sitePackages = PYTHON.sitePackages();
     for (String link : List.of(sitePackages + "/__pycache__", sitePackages + "/package")) {
-      try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+      try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
         Digest content = store.put(link.getBytes(StandardCharsets.UTF_8));
         Digest module = store.put("answer = 42\n".getBytes(StandardCharsets.UTF_8));
         BuildEnvironment environment =
@@ -391,7 +391,7 @@ class BuildEnvironmentFactoryTest {
     try (var wheelZip = FileSystems.newFileSystem(findLinks.resolve("low-2.0-py3-none-any.whl"))) {
       Files.writeString(Files.createDirectory(wheelZip.getPath("back.py")).resolve("inner.py"), "");
     }
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       List<BuildToolWheel> wheels = downloadWheels(store);
       assertThatThrownBy(() -> newFactory(store).create("foo 1.0", wheels))
           .hasMessage("foo 1.0: cannot install its build tools");
@@ -400,7 +400,7 @@ class BuildEnvironmentFactoryTest {
 
   @Test
   void doesNotReuseBytecodeShippedInWheel() throws IOException {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       String pyc = PYTHON.sitePackages() + "/__pycache__/a." + PYTHON.cacheTag() + ".pyc";
       var module =
           new BuildEnvironment.Entry.File(
@@ -408,9 +408,10 @@ class BuildEnvironmentFactoryTest {
       var plantedPyc =
           new BuildEnvironment.Entry.File(
               pyc.replace("pycache", "PYCACHE"), /* executable= */ false, module.content());
-      AppendOnlyDirectory maliciousFolder =
-          new AppendOnlyDirectory(store.createTempFolder("hostile"));
-      AppendOnlyDirectory cleanFolder = new AppendOnlyDirectory(store.createTempFolder("other"));
+      CachingSubfolderCreator maliciousFolder =
+          new CachingSubfolderCreator(store.createTempFolder("hostile"));
+      CachingSubfolderCreator cleanFolder =
+          new CachingSubfolderCreator(store.createTempFolder("other"));
       Files.createFile(maliciousFolder.prepareFile(pyc));
       Files.createFile(cleanFolder.prepareFile(module.path()));
       PythonBytecodeCache bytecodeCache = new PythonBytecodeCache(store, PYTHON);

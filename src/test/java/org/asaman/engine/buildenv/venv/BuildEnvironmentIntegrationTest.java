@@ -17,9 +17,9 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.execution.action.LazilyCachedInputDirectory;
+import org.asaman.engine.execution.action.LazyBuildInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Needed;
@@ -63,7 +63,7 @@ class BuildEnvironmentIntegrationTest {
     IndexConfiguration indexes = requireReachableIndexes();
     BuildEnvironment first;
     ResolvedBuildRequirements resolved;
-    try (CacheStore store = CacheStore.open(folder.resolve("one"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("one"))) {
       UvRunner uv = RequirementResolverFixture.uv(store, () -> indexes);
       resolved =
           RequirementResolverFixture.resolver(uv, InstantSource.system())
@@ -90,7 +90,7 @@ class BuildEnvironmentIntegrationTest {
         .containsExactly(Version.parse("1.21.0"));
     assertThat(resolved.satisfiesAll(requirements("packaging", "wheel"), PYTHON.markers()))
         .isFalse();
-    try (CacheStore store = CacheStore.open(folder.resolve("two"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("two"))) {
       UvRunner uv = RequirementResolverFixture.uv(store, () -> indexes);
       BuildEnvironment second =
           new BuildEnvironmentFactory(uv, PYTHON)
@@ -113,7 +113,7 @@ class BuildEnvironmentIntegrationTest {
   }
 
   private static void assertPackagesAreSharedAndRepaired(
-      BuildEnvironmentFactory factoryWithoutUv, CacheStore store, List<BuildToolWheel> wheels) {
+      BuildEnvironmentFactory factoryWithoutUv, DiskCacheStore store, List<BuildToolWheel> wheels) {
     String setuptools = PYTHON.sitePackages() + "/setuptools";
     List<BuildToolWheel> setuptoolsOnly =
         wheels.stream().filter(wheel -> wheel.name().value().equals("setuptools")).toList();
@@ -141,7 +141,7 @@ class BuildEnvironmentIntegrationTest {
                 .resolve("dist.py"))
         .isNotEmptyFile();
 
-    LazilyCachedInputDirectory input =
+    LazyBuildInputDirectory input =
         nextRunFactory.asActionInput("b", nextRunFactory.prepare("b", wheels));
     input.storeFiles();
     assertThat(MerkleTreeBuilder.isFullyCached(input.directory(), store))

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,11 +27,11 @@ final class VenvWriterTest {
   private static final String SHARED_SOURCE = "answer = 42";
 
   @TempDir Path folder;
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void openStore() {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach

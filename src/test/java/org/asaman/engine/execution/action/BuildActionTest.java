@@ -10,8 +10,8 @@ import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 
-/// Checks that the digests of build actions never change, because a change would invalidate all
-/// cached results.
+/// Checks that the digests of sandboxed build steps never change. They serve as cache keys, so a
+/// change would invalidate all cached results.
 final class BuildActionTest {
   private static final Digest SAMPLE_DIGEST = Digest.ofUtf8("x");
   private static final Digest EMPTY_DIGEST = Digest.ofUtf8("");

@@ -208,9 +208,10 @@ final class BlobTransferTest {
         .startsWith("building without shared results: ");
   }
 
-  /// After a timeout, the client keeps resuming as long as each attempt receives at least 1 MB. The
-  /// fake server sends 2.2 MB per attempt, because another megabyte may be lost in transit when the
-  /// call ends.
+  /// The client resumes a timed-out download as long as each attempt receives at least 1 MB.
+  ///
+  /// About 1 MB may still be in transit when an attempt times out, and is then lost. The fake
+  /// server therefore sends 2.2 MB per attempt, so that more than 1 MB arrives.
   @Test
   void continuesSlowDownloadWhileItMakesProgress() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);

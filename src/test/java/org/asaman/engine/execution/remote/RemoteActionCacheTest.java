@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.BuildActionResult;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeServer;
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +48,7 @@ final class RemoteActionCacheTest {
         .put(action, localResult);
     assertThat(fakeServer.cas.blobs)
         .containsKeys(action.digest(), action.command(), localResult.log());
-    try (CacheStore otherStore = CacheStore.open(folder.resolve("other"))) {
+    try (DiskCacheStore otherStore = DiskCacheStore.open(folder.resolve("other"))) {
       RemoteServerSession server =
           new RemoteServerSession(
               fixture.openConnection(RemoteServerFixture.FAST_RETRIES),

@@ -26,7 +26,7 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -34,8 +34,8 @@ import org.asaman.testing.FakeCas;
 import org.asaman.testing.FakeServer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/// Sets up remote execution tests: a fake server, a local cache, a sample action and clients with
-/// fast retries.
+/// Sets up remote execution tests. Provides a fake server, a local cache, a sample build step, and
+/// clients that retry quickly.
 final class RemoteServerFixture implements AutoCloseable {
   /// Retries almost immediately, but keeps the timeouts long enough for a slow test machine.
   static final RetryPolicy FAST_RETRIES =
@@ -51,7 +51,7 @@ final class RemoteServerFixture implements AutoCloseable {
   static final String WHEEL_PATH = "out/demo-1.0-py3-none-any.whl";
 
   final FakeServer fakeServer;
-  final CacheStore store;
+  final DiskCacheStore store;
   final List<String> warnings = Collections.synchronizedList(new ArrayList<>());
   private final List<GrpcConnection> connections = new ArrayList<>();
 
@@ -61,7 +61,7 @@ final class RemoteServerFixture implements AutoCloseable {
 
   RemoteServerFixture(Path folder, FakeServer fakeServer) {
     this.fakeServer = fakeServer;
-    this.store = CacheStore.open(folder.resolve("store"));
+    this.store = DiskCacheStore.open(folder.resolve("store"));
     fakeServer.work = _ -> wheelResult();
   }
 
@@ -85,9 +85,11 @@ final class RemoteServerFixture implements AutoCloseable {
                 .setTreeDigest(FakeCas.message(fakeServer.cas.put(encodeTree(folder.toBytes())))));
   }
 
-  /// Wraps raw bytes as the root directory of a protobuf `Tree`, so that tests can send malformed
-  /// directories. `Tree.Builder` accepts only valid ones, so this method uses `BytesValue`, which
-  /// has the same wire format.
+  /// Encodes a protobuf `Tree` message with arbitrary bytes as its root directory, so that tests
+  /// can send malformed directories.
+  ///
+  /// `Tree.Builder` accepts only valid directories. `BytesValue` accepts any bytes, and has the
+  /// same wire format.
   static byte[] encodeTree(byte[] root) {
     return BytesValue.of(ByteString.copyFrom(root)).toByteArray();
   }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,12 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ContainerImageTest {
   @TempDir Path folder;
 
-  private CacheStore store;
+  private DiskCacheStore store;
   private Path blobFolder;
 
   @BeforeEach
   void openStore() throws IOException {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
     blobFolder = Files.createDirectories(folder.resolve("image/blobs/sha256"));
   }
 

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.digest.Digest;
@@ -33,12 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 class RootfsCacheTest {
   @TempDir Path folder;
 
-  private CacheStore store;
+  private DiskCacheStore store;
   private Path sourceFolder;
 
   @BeforeEach
   void setUp() throws IOException {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
     sourceFolder = Files.createDirectory(folder.resolve("tree"));
     write("usr/bin/tool", "#!/bin/sh\n", "rwxr-x---");
     Files.setAttribute(sourceFolder.resolve("usr/bin/tool"), "unix:mode", 04750);

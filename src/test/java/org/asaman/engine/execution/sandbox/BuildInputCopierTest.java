@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +18,7 @@ class BuildInputCopierTest {
 
   private Path copyInputs(OperatingSystem operatingSystem) throws IOException {
     Path buildDirectory = Files.createDirectory(folder.resolve("box"));
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       tree.addExecutable("input/tools/run", store.put("run".getBytes(UTF_8)));
       tree.addSymlink("input/a", "data");

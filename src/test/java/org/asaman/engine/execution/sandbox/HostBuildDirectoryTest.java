@@ -14,8 +14,8 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// All users of a machine build under the same path. These tests cover the file locks and ownership
-/// checks that keep their builds apart.
+/// Tests the file locks and ownership checks that keep different users' builds apart. They are
+/// needed because the build path is the same for every user of a machine.
 final class HostBuildDirectoryTest {
   @TempDir Path folder;
 
@@ -50,8 +50,8 @@ final class HostBuildDirectoryTest {
     assertThat(buildsDirectory()).isEmptyDirectory();
   }
 
-  /// A world-writable directory is unsafe, because an attacker may have put it in place of asaman's
-  /// private directory.
+  /// asaman creates the lock file's directory as private. If the directory is world-writable, an
+  /// attacker may have replaced it.
   @Test
   void rejectsLockFileInWorldWritableDirectory() throws Exception {
     Path lockFile = folder.resolve("lock");

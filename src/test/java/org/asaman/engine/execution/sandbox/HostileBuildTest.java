@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.digest.Digest;
@@ -76,8 +76,9 @@ final class HostileBuildTest {
   void landlockKillsBuildThatExceedsDiskLimit(boolean asRoot, String unlinkCommand)
       throws Exception {
     limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
-    // The sandbox counts the build's files only after the whole disk's usage has grown by the
-    // limit. Other tests may free up space meanwhile, so write far more than the limit.
+    // Write 800 MiB, far more than the 128 MiB limit. The sandbox measures the build's files only
+    // after the whole disk's usage has grown by 128 MiB, and other tests may free up space
+    // meanwhile.
     String script =
         "exec 3> big; "
             + unlinkCommand
@@ -149,7 +150,7 @@ final class HostileBuildTest {
   @MethodSource("launchModesWithMounts")
   void cannotModifyCacheThroughHardLinkedInput(LaunchMode mode) throws Exception {
     Path inputs = FilePermissions.createPublicFolder(folder.resolve("inputs"));
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Digest digest = store.put("content".getBytes(UTF_8));
       store.materialize(digest, inputs.resolve("file"));
       Path file = store.verifiedPath(digest);
@@ -299,8 +300,8 @@ final class HostileBuildTest {
     candidates.getFirst().prepare();
     List<String> command = new ArrayList<>();
     if (SandboxLauncher.canSwitchUser() && !mode.asRoot) {
-      // Under Landlock the process limit counts all processes of a user, so use a UID that no other
-      // test has.
+      // Give the Landlock sandbox a UID that no other test uses. Its process limit is per user, so
+      // other tests' processes would otherwise count toward the limit.
       int uid = mode.kind == SandboxKind.LANDLOCK ? 54_319 : 65_534;
       command.addAll(
           List.of("setpriv", "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "--"));

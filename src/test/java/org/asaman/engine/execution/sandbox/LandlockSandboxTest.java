@@ -59,8 +59,8 @@ final class LandlockSandboxTest {
   }
 
   /// The forbidden operations must succeed outside the sandbox, or the other tests would prove
-  /// nothing. Only a minimum number must succeed, because some file systems do not support inode
-  /// flags or extended attributes.
+  /// nothing. This test requires 36 of them to succeed rather than all, because some file systems
+  /// lack inode flags or extended attributes.
   @Test
   void operationsThatSandboxBlocksSucceedOutsideSandbox() throws Exception {
     assertThat(findPermittedOperations(Optional.empty()))
@@ -114,9 +114,9 @@ final class LandlockSandboxTest {
         }
       }
       FilePermissions.makeTraversable(folder);
-      // Test that Landlock protects the secret file even when file permissions do not. A build
-      // started by root gets CAP_DAC_OVERRIDE if its inputs are in a private directory, so make
-      // this directory private.
+      // Make this directory private. A build started by root then gets CAP_DAC_OVERRIDE to reach
+      // its inputs. That capability bypasses file permissions, so only Landlock still protects the
+      // secret file.
       FilePermissions.set(outsideDirectory, "rwx------");
       List<String> command =
           List.of(

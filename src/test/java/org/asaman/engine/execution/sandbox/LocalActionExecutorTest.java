@@ -26,7 +26,7 @@ import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
 import org.asaman.engine.execution.remote.ActionResultCache;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.AfterEach;
@@ -41,13 +41,13 @@ final class LocalActionExecutorTest {
   private static final String WORKING_DIRECTORY = "tmp/pip-wheel-build/demo-1.0";
 
   @TempDir Path folder;
-  private CacheStore store;
+  private DiskCacheStore store;
   private List<Path> interpreterPrefixes = List.of();
   private SandboxLimits limits = SandboxLimits.forHost();
 
   @BeforeEach
   void openStore() {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
@@ -401,7 +401,7 @@ final class LocalActionExecutorTest {
     Path link = Files.createSymbolicLink(folder.resolve("link"), unusualDirectory);
     for (Path parent : List.of(unusualDirectory, link)) {
       store.close();
-      store = CacheStore.open(parent.resolve("store"));
+      store = DiskCacheStore.open(parent.resolve("store"));
       assertThat(run(kind, "cat input/a.txt")).isEqualTo("content of a\n");
     }
   }

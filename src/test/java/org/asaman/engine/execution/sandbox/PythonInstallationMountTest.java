@@ -14,7 +14,7 @@ import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.SandboxExecutionSettings;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PythonInstallationMountTest {
   @TempDir Path folder;
 
-  /// Python's `sys.prefix` can contain secrets, because it is often a project or home directory.
+  /// A build must not see all of Python's `sys.prefix`. That folder is often a project or home
+  /// directory, and can contain secrets.
   @ParameterizedTest
   @CsvSource({
     "BWRAP,python3",
@@ -78,7 +79,7 @@ final class PythonInstallationMountTest {
 
   private String runInSandbox(SandboxKind kind, PythonInterpreter python, String script)
       throws Exception {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       tree.addFile("tmp/work/script.py", store.put(script.getBytes(UTF_8)));
       BuildActionCommand command =

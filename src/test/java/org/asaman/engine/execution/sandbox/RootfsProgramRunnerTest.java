@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProgramRunner.Mount;
 import org.asaman.formats.digest.Digest;
@@ -24,13 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 class RootfsProgramRunnerTest {
   @TempDir Path folder;
 
-  private CacheStore store;
+  private DiskCacheStore store;
   private RootfsProgramRunner runner;
   private Path sharedDirectory;
 
   @BeforeEach
   void createRunner() throws IOException {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
     Path rootfs = HostRoot.withoutPython(folder.resolve("root"));
     runner =
         RootfsProgramRunner.create(

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +50,7 @@ class SandboxSetupAdvisorTest {
             fileSystemRoot.resolve("bwrap"),
             "#!/bin/sh\n[ $1 = --version ] && echo bubblewrap 0.6.1\n");
     assertThat(outdatedBwrap.toFile().setExecutable(true, false)).isTrue();
-    try (CacheStore store = CacheStore.open(fileSystemRoot.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(fileSystemRoot.resolve("store"))) {
       SandboxPreflightCheck check =
           new SandboxPreflightCheck(store, Map.of("PATH", fileSystemRoot.toString()));
       check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ false);

@@ -25,7 +25,7 @@ final class CacheCleanerTest {
 
   @Test
   void evictsLeastRecentlyUsedFirst() throws Exception {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Digest first = put(store, "first");
       Digest second = put(store, "second");
       Digest third = put(store, "third");
@@ -42,8 +42,8 @@ final class CacheCleanerTest {
 
   @Test
   void keepsEntriesUsedByActiveRuns() throws Exception {
-    try (CacheStore activeStore = CacheStore.open(folder);
-        CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore activeStore = DiskCacheStore.open(folder);
+        DiskCacheStore store = DiskCacheStore.open(folder)) {
       Digest usedBlob = put(activeStore, "used");
       Digest key = Digest.ofUtf8("question");
       activeStore.putValue(key, usedBlob);
@@ -66,7 +66,7 @@ final class CacheCleanerTest {
     Process client = launcher.start(/* unprivileged= */ false, CacheStressProgram.class, root, 300);
     int removedCount = 0;
     while (client.isAlive()) {
-      try (CacheStore store = CacheStore.open(root)) {
+      try (DiskCacheStore store = DiskCacheStore.open(root)) {
         removedCount += store.cleaner().prune(Duration.ZERO, 0).count();
       }
     }
@@ -76,8 +76,8 @@ final class CacheCleanerTest {
 
   @Test
   void evictsNothingAfterSystemClockIsSetBack() throws Exception {
-    try (CacheStore activeStore = CacheStore.open(folder);
-        CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore activeStore = DiskCacheStore.open(folder);
+        DiskCacheStore store = DiskCacheStore.open(folder)) {
       Digest usedBlob = put(activeStore, "used");
       for (Path lockFile : DirectoryLister.globUntracked(folder.resolve("tmp"), "*.lock")) {
         Process _ =
@@ -93,7 +93,7 @@ final class CacheCleanerTest {
 
   @Test
   void pruneIgnoresStrayFiles() throws Exception {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Digest _ = put(store, "content");
       Path strayFile = Files.writeString(folder.resolve("cas/.DS_Store"), "x");
       assertThat(store.cleaner().prune(Duration.ZERO, 0).count()).isEqualTo(1);
@@ -103,7 +103,7 @@ final class CacheCleanerTest {
 
   @Test
   void sizeLimitCheckDoesNotThrowOnInterruptedThread() {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Thread.currentThread().interrupt();
       store.enforceSizeLimit(/* idle= */ true);
       assertThat(Thread.interrupted()).isTrue();
@@ -113,7 +113,7 @@ final class CacheCleanerTest {
 
   @Test
   void repairRemovesOnlyCorruptBlobs() throws Exception {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Digest intactBlob = put(store, "whole");
       Digest corruptBlob = put(store, "damaged");
       Path file = store.verifiedPath(corruptBlob);
@@ -129,7 +129,7 @@ final class CacheCleanerTest {
 
   @Test
   void treatsCorruptValueAsCacheMiss() throws IOException {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Digest key = Digest.ofUtf8("question");
       store.putValue(key, "answer".getBytes(UTF_8));
       assertThat(store.findValue(key))
@@ -149,18 +149,18 @@ final class CacheCleanerTest {
   @Test
   void enforcesSizeLimitOncePerDay() throws Exception {
     Digest digest;
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       digest = put(store, "content");
       assertThat(store.cleaner().readSizeLimit()).isEqualTo(20_000_000_000L);
       store.cleaner().writeSizeLimit(0);
     }
-    CacheStore.open(folder).close();
-    try (CacheStore store = CacheStore.open(folder)) {
+    DiskCacheStore.open(folder).close();
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       assertThat(store.has(digest)).isTrue();
       FileTime yesterday = FileTime.from(Instant.now().minus(Duration.ofHours(25)));
       Files.setLastModifiedTime(folder.resolve("limit"), yesterday);
     }
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       assertThat(store.has(digest)).isFalse();
       assertThat(store.cleaner().readSizeLimit()).isZero();
     }
@@ -168,14 +168,14 @@ final class CacheCleanerTest {
 
   /// Stores a blob after a short sleep, so that it gets a distinct timestamp despite the file
   /// system's coarse clock.
-  private static Digest put(CacheStore store, String content) throws InterruptedException {
+  private static Digest put(DiskCacheStore store, String content) throws InterruptedException {
     Thread.sleep(20);
     return store.put(content.getBytes(UTF_8));
   }
 
   @Test
   void removesAllHardLinksOfFileToFreeItsSpace() throws Exception {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Path packageFolder = Files.createDirectory(folder.resolve("trees/package"));
       Path root = Files.createDirectory(folder.resolve("roots/root"));
       Files.createLink(
@@ -188,7 +188,7 @@ final class CacheCleanerTest {
 
   @Test
   void countsHardLinkedFileOnce() throws Exception {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Path firstTree = Files.createDirectory(folder.resolve("trees/one"));
       Path secondTree = Files.createDirectory(folder.resolve("trees/two"));
       Files.createLink(

@@ -14,9 +14,9 @@ final class CacheStressProgram {
   static void main(String[] arguments) throws IOException {
     Path cacheRoot = Path.of(arguments[0]);
     for (int round = 0; round < Integer.parseInt(arguments[1]); round++) {
-      try (CacheStore store = CacheStore.open(cacheRoot)) {
+      try (DiskCacheStore store = DiskCacheStore.open(cacheRoot)) {
         Path tempFolder = store.createTempFolder("used");
-        try (CacheStore secondStore = CacheStore.open(cacheRoot)) {
+        try (DiskCacheStore secondStore = DiskCacheStore.open(cacheRoot)) {
           byte[] content =
               (ProcessHandle.current().pid() + " " + round).getBytes(StandardCharsets.UTF_8);
           Digest digest = secondStore.put(content);

@@ -31,7 +31,7 @@ public record ChildJvmLauncher(Path classesFolder) {
     Path classesFolder = folder.resolve("classes");
     for (Class<?> type :
         List.of(
-            CacheStore.class,
+            DiskCacheStore.class,
             AtomicFile.class,
             Backoff.class,
             DirectoryLister.class,

@@ -22,7 +22,7 @@ class FileDependentResultCacheTest {
       // Wait until the file is old enough for its digest to be cached.
       Thread.sleep(100);
     }
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Digest originalDigest = FileDependentResultCache.backedBy(store).digest(file);
       assertThat(store.read(FileDependentResultCache.put(file, store)))
           .asString(UTF_8)

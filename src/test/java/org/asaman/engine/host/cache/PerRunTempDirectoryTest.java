@@ -15,9 +15,9 @@ final class PerRunTempDirectoryTest {
   @Test
   void tempFolderSurvivesWhenSameProcessOpensCacheTwice() throws Exception {
     Path cacheRoot = folder.resolve("store");
-    try (CacheStore store = CacheStore.open(cacheRoot)) {
+    try (DiskCacheStore store = DiskCacheStore.open(cacheRoot)) {
       Path activeFolder = store.createTempFolder("used");
-      try (CacheStore _ = CacheStore.open(cacheRoot)) {}
+      try (DiskCacheStore _ = DiskCacheStore.open(cacheRoot)) {}
       ChildJvmLauncher.assertSucceeds(
           ChildJvmLauncher.prepareIn(folder)
               .start(/* unprivileged= */ false, CacheStressProgram.class, cacheRoot, 1));

@@ -17,10 +17,10 @@ import org.asaman.engine.host.files.RecursiveDeleter;
 /// Simulates a malicious build that swaps a folder for a symlink while asaman is deleting the
 /// folder. The symlink's target must survive.
 ///
-/// Like a real build, the attacker keeps the parent folder open, and so still has access after that
-/// folder is renamed.
+/// Like a real build, the simulator holds an open handle to the parent folder. Renaming the parent
+/// therefore does not stop the attack.
 ///
-/// Tests start this class in a separate JVM to run it as another user. Import only Java packages
+/// Tests run this class as another user, in a separate JVM. It may import only the Java packages
 /// that [ChildJvmLauncher] puts on that JVM's class path.
 public final class SymlinkRaceSimulator {
   private static final Path FOLDER_TO_DELETE = Path.of("real");
@@ -49,7 +49,7 @@ public final class SymlinkRaceSimulator {
   /// a symlink.
   static void swapRepeatedlyDuringDeletion(Path folder, int rounds) throws Exception {
     SymlinkRaceSimulator simulator = new SymlinkRaceSimulator(Files.createDirectories(folder));
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       for (int round = 0; round < rounds; round++) {
         Path tempFolder = store.createTempFolder("left");
         Path openFolder = Files.createDirectory(tempFolder.resolve("held"));
@@ -74,7 +74,7 @@ public final class SymlinkRaceSimulator {
   ///   parent
   static void swapOnceDeletionStarts(Path folder, boolean deleteSubfolderOnly) throws Exception {
     SymlinkRaceSimulator simulator = new SymlinkRaceSimulator(Files.createDirectories(folder));
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Path tempFolder = store.createTempFolder("left");
       Path folderToDelete = createFiles(tempFolder.resolve(FOLDER_TO_DELETE), FILE_COUNT);
       Files.createSymbolicLink(tempFolder.resolve(SYMLINK), simulator.victimFolder);
@@ -109,7 +109,7 @@ public final class SymlinkRaceSimulator {
   /// UTF-8, and a tree 5,000 levels deep. That depth exceeds the limits on path length, stack size
   /// and open files.
   private static void checkPathologicalTreesAreDeleted(Path folder) throws Exception {
-    try (CacheStore store = CacheStore.open(folder)) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder)) {
       Path tempFolder = store.createTempFolder("left");
       String script =
           """

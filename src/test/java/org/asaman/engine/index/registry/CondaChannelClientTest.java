@@ -12,7 +12,7 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.http.HttpProxySelector;
@@ -30,7 +30,7 @@ final class CondaChannelClientTest {
       throws IOException {
     try (FakeIndex mirror =
             new FakeIndex().requiring(HttpProxySelector.basicAuthHeader("user:secret"));
-        CacheStore store = CacheStore.open(cache)) {
+        DiskCacheStore store = DiskCacheStore.open(cache)) {
       String shardsUrl = urlTemplate.replace("%s", mirror.authority());
       ByteArrayOutputStream index = new ByteArrayOutputStream();
       try (OutputStream out = new ZstdOutputStream(index)) {

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.crates.RegistryCrate;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -92,12 +92,12 @@ final class BuildLockReaderTest {
   }
 
   private static BuildLock lock(
-      BuildDepsMode buildDeps,
+      BuildDepsInstallMode buildDeps,
       List<LockedPackage> packages,
       List<LockedBuildRequirement> requirements) {
     return new BuildLock(
         CPYTHON,
-        buildDeps == BuildDepsMode.SOURCE,
+        buildDeps == BuildDepsInstallMode.SOURCE,
         new TreeMap<>(
             packages.stream().collect(Collectors.toMap(LockedPackage::release, entry -> entry))),
         new TreeMap<>(
@@ -115,7 +115,7 @@ final class BuildLockReaderTest {
 
   private static BuildLock cyclicLock(LockedBuildRequirement toolB) {
     return lock(
-        BuildDepsMode.SOURCE,
+        BuildDepsInstallMode.SOURCE,
         List.of(
             lockedPackage("a==1", "b==1.0", "d==4").withRequested(true),
             lockedPackage("b==1.0", "c==1"),
@@ -139,7 +139,7 @@ final class BuildLockReaderTest {
   void roundTripsLockWithLocalSdist() {
     BuildLock lock =
         lock(
-            BuildDepsMode.BINARY,
+            BuildDepsInstallMode.BINARY,
             List.of(
                 new LockedPackage(
                     Release.parse("p==1"),
@@ -160,7 +160,7 @@ final class BuildLockReaderTest {
             List.of());
     String text =
         BuildLockWriter.render(
-            new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, folder);
+            new MultiTargetBuildLock(List.of(lock)), DependencySelectionOptions.DEFAULT, folder);
 
     assertThat(text).contains("path = \"sub/p-1.tar.gz\"");
     assertThat(BuildLockReader.read("shown", text, folder).first()).isEqualTo(lock);
@@ -172,14 +172,16 @@ final class BuildLockReaderTest {
     BuildLock lock = cyclicLockWithSeed();
     String text =
         BuildLockWriter.render(
-                new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, folder)
+                new MultiTargetBuildLock(List.of(lock)), DependencySelectionOptions.DEFAULT, folder)
             .replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
 
     BuildLock parsedLock = BuildLockReader.read("shown", text, folder).first();
 
     assertThat(
             BuildLockWriter.render(
-                new MultiTargetBuildLock(List.of(parsedLock)), PackageSelection.DEFAULT, folder))
+                new MultiTargetBuildLock(List.of(parsedLock)),
+                DependencySelectionOptions.DEFAULT,
+                folder))
         .isEqualTo(text);
     assertThat(parsedLock.packages().firstEntry().getValue().settings())
         .containsExactly("environment A=\"quoted\"\nand more");
@@ -196,7 +198,7 @@ final class BuildLockReaderTest {
                     "shown",
                     BuildLockWriter.render(
                         new MultiTargetBuildLock(List.of(cyclicLockWithSeed())),
-                        PackageSelection.DEFAULT,
+                        DependencySelectionOptions.DEFAULT,
                         folder),
                     folder));
 
@@ -244,13 +246,13 @@ final class BuildLockReaderTest {
               : lockedPackage("p" + i + "==1"));
       requirements.add(lockedTool("p" + i + "==1"));
     }
-    BuildLock chainLock = lock(BuildDepsMode.SOURCE, packages, requirements);
+    BuildLock chainLock = lock(BuildDepsInstallMode.SOURCE, packages, requirements);
     assertThat(new BuildDependencyGraph(chainLock).findCycle()).isEmpty();
     assertThat(DependencyGraphFormat.TEXT.render(chainLock))
         .startsWith("p0 1 (requested)\n  p1 1\n");
     packages.set(length - 1, lockedPackage("p" + (length - 1) + "==1", "p0==1"));
     assertThat(
-            new BuildDependencyGraph(lock(BuildDepsMode.SOURCE, packages, requirements))
+            new BuildDependencyGraph(lock(BuildDepsInstallMode.SOURCE, packages, requirements))
                 .findCycle())
         .hasSize(length);
   }
@@ -262,13 +264,13 @@ final class BuildLockReaderTest {
     assertThat(
             BuildLockFile.write(
                 new MultiTargetBuildLock(List.of(cyclicLockWithSeed())),
-                PackageSelection.DEFAULT,
+                DependencySelectionOptions.DEFAULT,
                 file))
         .isTrue();
     assertThat(
             BuildLockFile.write(
                 new MultiTargetBuildLock(List.of(cyclicLockWithSeed())),
-                PackageSelection.DEFAULT,
+                DependencySelectionOptions.DEFAULT,
                 file))
         .isFalse();
     try (var files = Files.list(folder)) {
@@ -300,7 +302,7 @@ final class BuildLockReaderTest {
                 List.of(
                     "linux-64/gxx_impl_linux-64-14.2.0" + pinSuffix,
                     "noarch/sysroot_linux-64-2.28" + pinSuffix)));
-    BuildLock emptyLock = lock(BuildDepsMode.BINARY, List.of(), List.of());
+    BuildLock emptyLock = lock(BuildDepsInstallMode.BINARY, List.of(), List.of());
     String text = BuildLockWriter.renderPortable(emptyLock.withToolchain(toolchain));
     assertThat(BuildLockReader.read("lock", text, folder).first().toolchain()).isEqualTo(toolchain);
     assertThat(BuildLockWriter.renderPortable(emptyLock)).doesNotContain("toolchain");

@@ -56,7 +56,7 @@ final class LockedInterpreterTest {
   @Test
   void listsAddedPythonVersionsSortedAfterExistingOnes() {
     assertThat(
-            LockOptions.DEFAULT
+            BuildLockOptions.DEFAULT
                 .withPythons(List.of("3.15"))
                 .withMinorVersions(List.of("3.14t", "3.15", "3.14", "3.9"))
                 .pythons())

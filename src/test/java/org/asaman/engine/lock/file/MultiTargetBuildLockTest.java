@@ -141,15 +141,16 @@ class MultiTargetBuildLockTest {
                 + entry("a", "2", "")
                 + target("3.11", "3-0")
                 + entry("a", "1", ""));
-    PackageSelection selection =
-        PackageSelection.parse(
-            List.of("--extra=db", "--all-groups", "--only-binary=b"), BuildLockCreatedBy.SYNC);
+    DependencySelectionOptions selection =
+        DependencySelectionOptions.parse(
+            List.of("--extra=db", "--all-groups", "--only-binary=b"), LockfileCreatorCommand.SYNC);
     Path file = folder.resolve("r.build.toml");
     assertThat(BuildLockFile.write(lock, selection, file)).isTrue();
     assertThat(BuildLockFile.read(folder.resolve("r.txt"))).contains(lock);
     assertThat(BuildLockFile.readSelection(file)).isEqualTo(selection);
-    assertThatThrownBy(
-            () -> PackageSelection.parse(List.of("--sandbox=none"), BuildLockCreatedBy.SYNC))
+    assertThatThrownBy(() ->
+            DependencySelectionOptions.parse(
+                List.of("--sandbox=none"), LockfileCreatorCommand.SYNC))
         .hasMessageContaining("chooses no packages");
   }
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SdistFileListing;
@@ -52,7 +52,7 @@ final class LocalProjectCheckoutTest {
   /// Writes the project files that a build would receive into a new folder, and returns that
   /// folder. Asserts that no file contains the test's git password, [#SECRET].
   private Path createSnapshot(Path project, Map<String, String> environment) throws IOException {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       return extractAndAssertNoSecret(
           LocalProjectCheckout.read(
                   project,
@@ -67,7 +67,7 @@ final class LocalProjectCheckoutTest {
     }
   }
 
-  private Path extractAndAssertNoSecret(SourceTree files, CacheStore store) throws IOException {
+  private Path extractAndAssertNoSecret(SourceTree files, DiskCacheStore store) throws IOException {
     Path snapshot = folder.resolve("copy");
     for (var entry : files.entries().entrySet()) {
       Path path = snapshot.resolve(entry.getKey());
@@ -121,7 +121,7 @@ final class LocalProjectCheckoutTest {
     assertThat(windowsClone.resolve("run").toFile().setExecutable(false)).isTrue();
     assertThat(windowsClone.resolve("module.py")).content().isEqualTo("a = 1\r\n");
 
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Path outputFolder = folder.resolve("out");
       SourceTree linuxFiles =
           LocalProjectCheckout.read(
@@ -252,7 +252,7 @@ final class LocalProjectCheckoutTest {
             new TreeMap<>(
                 Map.of("module.py", emptyMember, "new.py", emptyMember, "PKG-INFO", emptyMember)),
             Set.of("link.py"));
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       assertThat(
               LocalProjectCheckout.read(
                       project,
@@ -277,7 +277,7 @@ final class LocalProjectCheckoutTest {
     Files.move(data, project.resolve("Data"));
     Files.createSymbolicLink(data, Path.of("Data"));
     assertThat(createSnapshot(project, GIT_ENVIRONMENT).resolve("Data/a")).exists();
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       assertThatThrownBy(() ->
               LocalProjectCheckout.read(
                   project,

@@ -27,7 +27,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.CargoFilePaths;
@@ -57,12 +57,12 @@ class CrateVendorerTest {
 
   @TempDir Path folder;
   private final FakeIndex untrustedServer = new FakeIndex();
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void setUp() throws Exception {
     Needed.require(new ProcessBuilder("cargo", "--version").start().waitFor() == 0, "cargo");
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
@@ -139,9 +139,10 @@ class CrateVendorerTest {
   /// A path dependency must not point into Cargo's download cache, because asaman has not checked
   /// the `Cargo.toml` files there for unsafe settings.
   ///
-  /// In this test, project `a` downloads a malicious crate. The crate has a read-only folder, in an
-  /// attempt to survive the cleanup of that cache. Project `b` then declares a path dependency on
-  /// that folder. In the second case, a symlink hides that the path leaves the source tree.
+  /// Project `a` downloads a malicious crate. One of the crate's folders is read-only, so that
+  /// cleaning the cache might fail to delete it. Project `b` then declares a path dependency on
+  /// that folder. The `../link` case uses a symlink to make the path appear to stay inside the
+  /// source tree.
   @ParameterizedTest
   @ValueSource(strings = {"locked = { path = 'CRATE' }", "inner = { path = '../link' }"})
   void rejectsPathDependencyPointingIntoCargoCache(String dependency) throws Exception {

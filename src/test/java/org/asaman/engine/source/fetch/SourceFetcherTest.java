@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.PackageIndexClient;
@@ -37,12 +37,12 @@ class SourceFetcherTest {
   @TempDir Path folder;
   private final FakeIndex honestIndex = new FakeIndex();
   private final FakeIndex hostileIndex = new FakeIndex();
-  private CacheStore store;
+  private DiskCacheStore store;
   private byte[] sdist;
 
   @BeforeEach
   void setUp() throws IOException {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
     sdist = Files.readAllBytes(new SdistBuilder("foo", "1.0").write(folder));
     honestIndex.add(
         "foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", REAL_UPLOAD_TIME.toString()));

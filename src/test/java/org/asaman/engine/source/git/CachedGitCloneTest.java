@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,12 +31,12 @@ class CachedGitCloneTest {
       new GitHostAllowlist(List.of("code.example:8443"));
   @TempDir Path folder;
   private FakeGitServer server;
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void setUp() throws Exception {
     server = new FakeGitServer(folder);
-    store = CacheStore.open(folder.resolve("cache"));
+    store = DiskCacheStore.open(folder.resolve("cache"));
   }
 
   @AfterEach

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,13 +24,13 @@ class GitCommitHistoryTest {
   private static final GitRemote HTTP_REMOTE = GitRemote.fromPackage("https://github.com/o/demo");
   @TempDir Path folder;
   private FakeGitServer server;
-  private CacheStore store;
+  private DiskCacheStore store;
   private GitCloneCache cache;
 
   @BeforeEach
   void setUp() throws Exception {
     server = new FakeGitServer(folder);
-    store = CacheStore.open(folder.resolve("cache"));
+    store = DiskCacheStore.open(folder.resolve("cache"));
     cache = new GitCloneCache(store, server.createEnvironment(""), new GitHostAllowlist(List.of()));
   }
 

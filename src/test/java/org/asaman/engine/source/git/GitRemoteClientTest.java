@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.MachineSetupException;
@@ -37,7 +37,7 @@ class GitRemoteClientTest {
   private static Tls tls;
   @TempDir Path folder;
   private FakeGitServer server;
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeAll
   static void createCertificate(@TempDir Path keyFolder) throws Exception {
@@ -47,7 +47,7 @@ class GitRemoteClientTest {
   @BeforeEach
   void setUp() throws Exception {
     server = FakeGitServer.withTls(folder, tls.context());
-    store = CacheStore.open(folder.resolve("cache"));
+    store = DiskCacheStore.open(folder.resolve("cache"));
     server.commit("o/demo", Map.of("a", "public"));
   }
 

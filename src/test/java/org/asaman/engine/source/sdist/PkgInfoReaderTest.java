@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PkgInfoReaderTest {
   @TempDir Path folder;
 
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void setUp() {
-    store = CacheStore.open(folder);
+    store = DiskCacheStore.open(folder);
   }
 
   @AfterEach

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -24,11 +24,11 @@ class PyprojectBuildSystemTest {
 
   @TempDir Path folder;
 
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void setUp() {
-    store = CacheStore.open(folder);
+    store = DiskCacheStore.open(folder);
   }
 
   @AfterEach

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.archive.CanonicalZipWriter.Content;
@@ -30,11 +30,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SdistReaderTest {
   @TempDir Path folder;
 
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void setUp() {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
@@ -71,7 +71,7 @@ class SdistReaderTest {
   void readsSdistOnUnixAndWindowsFileSystems(PathStyle style) throws IOException {
     Path styledFolder = style.newFolder();
     Path sdist = new SdistBuilder("demo", "1.0").file("sub/folder/file", "x").write(styledFolder);
-    try (CacheStore styledStore = CacheStore.open(styledFolder.resolve("store"))) {
+    try (DiskCacheStore styledStore = DiskCacheStore.open(styledFolder.resolve("store"))) {
       SourceTree tree =
           SdistReader.read("demo-1.0.tar.gz", "demo", styledStore.putFile(sdist), styledStore);
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.junit.jupiter.api.AfterEach;
@@ -27,11 +27,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SourceTreeEditorTest {
   @TempDir Path folder;
 
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void setUp() {
-    store = CacheStore.open(folder.resolve("store"));
+    store = DiskCacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach

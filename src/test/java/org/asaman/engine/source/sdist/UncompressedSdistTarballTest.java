@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,14 +24,14 @@ class UncompressedSdistTarballTest {
     assertThat(shell.waitFor()).as(output).isZero();
   }
 
-  private Digest createSdist(CacheStore store, String script) throws Exception {
+  private Digest createSdist(DiskCacheStore store, String script) throws Exception {
     runShell("mkdir a-1; cd a-1; echo x > setup.py; " + script + "; cd ..; tar czf a-1.tar.gz a-1");
     return store.putFile(folder.resolve("a-1.tar.gz"));
   }
 
   @Test
   void extractingWithTarRestoresOriginalFiles() throws Exception {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       Digest sdist =
           createSdist(
               store,
@@ -58,7 +58,7 @@ class UncompressedSdistTarballTest {
         "head -c 9000000 /dev/zero > large"
       })
   void skipsSdistWithCargoTomlHugeFileOrUnsupportedLink(String script) throws Exception {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       assertThat(UncompressedSdistTarball.repack("a-1.tar.gz", createSdist(store, script), store))
           .isEmpty();
     }

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CondaFileLocatorTest {
   @Test
   void rejectsWholePackageAfterFindingOneCorruptFile(@TempDir Path cache) throws IOException {
-    try (CacheStore store = CacheStore.open(cache)) {
+    try (DiskCacheStore store = DiskCacheStore.open(cache)) {
       Path folder = store.createTempFolder("package");
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       List<String> names = List.of("damaged", "sound");

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CrossBuildStrategyTest {
-  private static final PlatformBuildStrategy ARM =
-      PlatformBuildStrategy.of(LinuxTargetPlatform.LINUX_AARCH64);
+  private static final NativeOrCrossBuildStrategy ARM =
+      NativeOrCrossBuildStrategy.of(LinuxTargetPlatform.LINUX_AARCH64);
   private static final Map<String, String> FILE_CONTENTS =
       Map.of(
           "x86", elfHeader(62),

@@ -20,7 +20,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.IndexConfiguration;
@@ -72,8 +72,9 @@ final class CondaDependencyResolverTest {
 
   /// The conda packages of the test channel, one per row: `name|version|dependencies|path=content`.
   ///
-  /// An optional fifth column sets conda's `constrains` field. A row with that column gets a
-  /// distinct file name, such as `libtext-1.0-lean.tar.bz2`.
+  /// An optional fifth column sets conda's `constrains` field, which limits the versions of other
+  /// packages. Such a row gets the build string `lean` to keep its file name unique, as in
+  /// `libtext-1.0-lean.tar.bz2`.
   private static final String CHANNEL_PACKAGES =
       """
       python|3.11||
@@ -176,7 +177,7 @@ final class CondaDependencyResolverTest {
     }
     Files.writeString(
         folder.resolve("pyproject.toml"), "[tool.asaman.packages." + name + "]\n" + settings);
-    try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PackageIndexClient index = createIndex(store, "--no-index --find-links " + folder);
       SourcePackage source =
@@ -206,7 +207,7 @@ final class CondaDependencyResolverTest {
     }
   }
 
-  private CondaToolchainProvider createProvider(CacheStore store) throws IOException {
+  private CondaToolchainProvider createProvider(DiskCacheStore store) throws IOException {
     return new CondaToolchainProvider(
         store,
         new RattlerCondaClient(
@@ -239,7 +240,7 @@ final class CondaDependencyResolverTest {
   /// Creates a root file system that contains libxml and one other library, and returns the path of
   /// `libxml.so`. All calls use the same cache folder.
   private Path materializeLibxml(String otherLibrary) throws IOException {
-    try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain sharedToolchain =
           toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
@@ -285,7 +286,7 @@ final class CondaDependencyResolverTest {
 
   @Test
   void findsRequirementsThatNoPinnedPackageSatisfies() throws IOException {
-    try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       List<CondaRequirement> requirements =
           Stream.of("libxml", "libxml=1", "libxml <2", "libxml=2.0", "libtwo")
@@ -301,7 +302,7 @@ final class CondaDependencyResolverTest {
 
   @Test
   void findsPackagesThatViolateCutoffDateOrVersionConstraint() throws IOException {
-    try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain sharedToolchain =
           toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
@@ -331,7 +332,7 @@ final class CondaDependencyResolverTest {
 
   @Test
   void reportsUpgradeBlockedByExcludeNewer() throws IOException {
-    try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain toolchain = resolveWithOldLibxml(toolchainProvider);
       List<CondaPackage> library =
@@ -355,7 +356,7 @@ final class CondaDependencyResolverTest {
 
   @Test
   void prefersPackageVariantThatDoesNotNeedIcuLibrary() throws IOException {
-    try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain sharedToolchain =
           toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=3"));
@@ -402,7 +403,7 @@ final class CondaDependencyResolverTest {
         .hasMessageContaining("--only-binary plain");
   }
 
-  private PackageIndexClient createIndex(CacheStore store, String options) throws IOException {
+  private PackageIndexClient createIndex(DiskCacheStore store, String options) throws IOException {
     SharedBuildResources resources =
         new SharedBuildResources("asaman", Needed.uv(), store, System.getenv());
     BuildRequest request =

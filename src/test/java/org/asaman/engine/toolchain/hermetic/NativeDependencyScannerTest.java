@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.SourceTree;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NativeDependencyScannerTest {
   @TempDir Path folder;
 
-  private NativeDependencyScanner createScanner(CacheStore store, Map<String, String> files) {
+  private NativeDependencyScanner createScanner(DiskCacheStore store, Map<String, String> files) {
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
     files.forEach((path, text) ->
         entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)))));
@@ -44,7 +44,7 @@ class NativeDependencyScannerTest {
 
   @Test
   void ignoresNativeCodeInTestsAndExamples() {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       assertThat(
               createScanner(store, Map.of("tests/a.c", "", "pkg/examples/b.f90", ""))
                   .hasNativeCode())
@@ -56,7 +56,7 @@ class NativeDependencyScannerTest {
 
   @Test
   void ignoresInvalidLockFileUnlessItPinsPythonOrIsTooLarge() {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       assertThat(createScanner(store, Map.of("pyproject.build.toml", "wrong")).readProjectLock())
           .isEmpty();
       for (String hermeticLock :
@@ -79,7 +79,7 @@ class NativeDependencyScannerTest {
 
   @Test
   void findsEnvironmentVariablesThatEnableCythonOrMypyc() {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       String script = "'A_USE_MYPYC', 'A_NO_EXTENSIONS', 'A_CYTHON_TRACE', 'WITH_CYTHON'";
       assertThat(createScanner(store, Map.of("setup.py", script)).findSpeedupFlags())
           .containsExactly("A_USE_MYPYC", "WITH_CYTHON");
@@ -94,7 +94,7 @@ class NativeDependencyScannerTest {
         build-requires = ["dep:virtual/compiler/fortran", "virtual:compiler/c"]
         host-requires = ["dep:generic/libffi@>=3", "pkg:generic/other; sys_platform == 'win32'", "dep:github/a/b"]
         """;
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       assertThat(
               createScanner(store, Map.of("pyproject.toml", table))
                   .readExternalRequirements(Map.of("sys_platform", "linux")))
@@ -125,7 +125,7 @@ class NativeDependencyScannerTest {
           CMakeLists.txt ; pkg_check_modules(UV REQUIRED libuv>=1)              ; libuv
           """)
   void detectsRequiredLibrariesUnlessVendored(String path, String lines, String expectedPackages) {
-    try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
       NativeDependencyScanResult scan =
           createScanner(
                   store,

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.FileOrigin;
@@ -481,7 +481,7 @@ class ContentCheckTest {
 
   private Screening compare() throws IOException {
     WheelName name = WheelName.parse("tool-1.0-" + tag + ".whl");
-    try (CacheStore store = CacheStore.open(folder.resolve("store"));
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
         WheelTree files = new WheelTree(name.fileName(), zip("", wheel));
         SdistTree source = SdistTree.read("tool-1.0.zip", zip("tool-1.0/", sdist), store)) {
       return ContentCheck.compare(name, files, Project.read(source, name.release()));

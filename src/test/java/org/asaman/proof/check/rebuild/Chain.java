@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitCommitTree;
@@ -49,11 +49,11 @@ public final class Chain {
     return path;
   }
 
-  public static SdistTree sdist(CacheStore store, Path sdist) {
+  public static SdistTree sdist(DiskCacheStore store, Path sdist) {
     return SdistTree.read(sdist.getFileName().toString(), sdist, store);
   }
 
-  public static List<Finding> quick(CacheStore store, Path sdist, WheelName name, Path wheel) {
+  public static List<Finding> quick(DiskCacheStore store, Path sdist, WheelName name, Path wheel) {
     try (SdistTree source = sdist(store, sdist);
         WheelTree files = new WheelTree(name.fileName(), wheel)) {
       return ContentCheck.compare(name, files, Project.read(source, RELEASE)).findings();
@@ -61,7 +61,7 @@ public final class Chain {
   }
 
   public static List<Finding> rebuild(
-      CacheStore store, Path sdist, WheelName name, Path wheel, Path built) {
+      DiskCacheStore store, Path sdist, WheelName name, Path wheel, Path built) {
     try (SdistTree source = sdist(store, sdist);
         WheelTree left = new WheelTree("published", wheel);
         WheelTree right = new WheelTree("rebuilt", built)) {
@@ -75,8 +75,8 @@ public final class Chain {
   }
 
   /// @param repository has one commit
-  public static List<Finding> repository(CacheStore store, Path repository, Path sdist, Path wheel)
-      throws Exception {
+  public static List<Finding> repository(
+      DiskCacheStore store, Path repository, Path sdist, Path wheel) throws Exception {
     try (CachedGitClone copy =
             new GitCloneCache(
                     store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))

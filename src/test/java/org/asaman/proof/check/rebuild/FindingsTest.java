@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.compare.Comparer;
@@ -72,7 +72,7 @@ class FindingsTest {
   private List<Finding> findings(Path left, Path right, List<Difference> details)
       throws IOException {
     WheelName name = WheelName.parse("tool-1-py3-none-any.whl");
-    try (CacheStore store = CacheStore.open(folder.resolve("store"));
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"));
         WheelTree published = new WheelTree("left", left);
         WheelTree rebuilt = new WheelTree("right", right);
         SdistTree source =

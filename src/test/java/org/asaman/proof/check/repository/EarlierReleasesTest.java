@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.FakeGitServer;
 import org.asaman.engine.source.git.GitCloneCache;
@@ -22,7 +22,7 @@ class EarlierReleasesTest {
   @Test
   void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {
     try (FakeGitServer host = new FakeGitServer(folder);
-        CacheStore store = CacheStore.open(folder.resolve("cache"))) {
+        DiskCacheStore store = DiskCacheStore.open(folder.resolve("cache"))) {
       GitCloneCache git =
           new GitCloneCache(store, host.createEnvironment(""), new GitHostAllowlist(List.of()));
       host.redirects.put("/o/old", "/o/new");

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipFile;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
@@ -56,12 +56,12 @@ class ReleaseJobsTest {
   private final FakeIndex served = new FakeIndex();
   private Map<String, Object> listed = Map.of();
   private Path repository;
-  private CacheStore store;
+  private DiskCacheStore store;
 
   @BeforeEach
   void open() throws IOException {
     repository = Files.createDirectories(folder.resolve("o/demo"));
-    store = CacheStore.open(folder.resolve("cache"));
+    store = DiskCacheStore.open(folder.resolve("cache"));
   }
 
   @AfterEach

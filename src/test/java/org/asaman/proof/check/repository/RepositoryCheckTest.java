@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
@@ -51,7 +51,7 @@ class RepositoryCheckTest {
   private static final String MARKED = CLEAN + "print('marker')\n";
   @TempDir Path folder;
   private FakeGitServer host;
-  private CacheStore store;
+  private DiskCacheStore store;
   private final List<ProgressEvent> events = new ArrayList<>();
   private final FakeIndex served = new FakeIndex();
   private GitRepositoryConfig config = GitRepositoryConfig.NONE;
@@ -59,7 +59,7 @@ class RepositoryCheckTest {
   @BeforeEach
   void start() throws Exception {
     host = new FakeGitServer(folder);
-    store = CacheStore.open(folder.resolve("cache"));
+    store = DiskCacheStore.open(folder.resolve("cache"));
   }
 
   @AfterEach

@@ -16,7 +16,7 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.plan.VerificationPythonFinder;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
@@ -53,7 +53,7 @@ class SourceComparisonTest {
   @TempDir Path folder;
   private final Map<String, String> release = new TreeMap<>(Map.of("PKG-INFO", HEAD));
   private Path repository;
-  private BuildService service;
+  private WheelBuildService service;
   private CachedGitClone copy;
   private Optional<GitCommitTree> tree = Optional.empty();
   private boolean wheel;
@@ -66,7 +66,8 @@ class SourceComparisonTest {
         folder.resolve("gitconfig"),
         "[url \"file://%s/\"]\ninsteadOf = https://github.com/\ninsteadOf = https://\n"
             .formatted(repository));
-    service = new BuildService(folder.resolve("store"), "a test", Needed.uv(), System.getenv());
+    service =
+        new WheelBuildService(folder.resolve("store"), "a test", Needed.uv(), System.getenv());
     copy = newRun();
     both("src/tool/__init__.py", "# one = 1\n");
   }

@@ -1,0 +1,561 @@
+package org.asaman.engine.build.wheel;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
+import org.asaman.engine.buildenv.resolver.BuildToolConstraints;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerDateProvider;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
+import org.asaman.engine.buildenv.resolver.UvCommandFailure;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.LockedDistributionVerifier;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
+import org.asaman.engine.plan.WheelDownloadPlan;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.config.DependencyCooldown;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+import org.asaman.formats.wheel.WheelName;
+
+/// Builds a package's build requirements ("tools") from source. This is needed if a tool has no
+/// usable wheel, is patched, is listed in `no-binary`, or comes from a folder, git repository or
+/// URL.
+public final class BuildToolWheelBuilder {
+  /// Building a tool from source may require building another tool first. This limits the depth of
+  /// that chain, so that one sdist cannot trigger endless builds.
+  private static final int MAX_BUILD_DEPTH = 10;
+
+  /// The result of each tool build in this run, so that no tool is built twice. The key is either a
+  /// source folder, or a pair of sdist and settings.
+  private final Map<Object, ValueOrProblem<BuildToolWheel>> resultsBySource = new HashMap<>();
+
+  private final Map<PinnedBuildRequirement, LocalTool> toolsByPin = new ConcurrentHashMap<>();
+
+  /// The names of the tools being built, each required by the previous one. Used to detect cycles.
+  private final List<String> buildStack = new ArrayList<>();
+
+  private final PythonInterpreter interpreter;
+  private final BuildRequirementResolver resolver;
+  private final SourceFetcher sourceFetcher;
+  private final PackageIndexClient buildIndex;
+  private final LockedDistributionVerifier sdistIndexCheck;
+  private final LockedDistributionVerifier toolIndexCheck;
+  private final BuildCallback buildCallback;
+  private final boolean buildAllFromSource;
+  private final ProgressListener listener;
+
+  public BuildToolWheelBuilder(
+      PythonInterpreter interpreter,
+      BuildRequirementResolver resolver,
+      SourceFetcher sourceFetcher,
+      PackageIndexClient buildIndex,
+      LockedDistributionVerifier sdistIndexCheck,
+      LockedDistributionVerifier toolIndexCheck,
+      BuildCallback buildCallback,
+      boolean buildAllFromSource,
+      ProgressListener listener) {
+    this.interpreter = interpreter;
+    this.resolver = resolver;
+    this.sourceFetcher = sourceFetcher;
+    this.buildIndex = buildIndex;
+    this.sdistIndexCheck = sdistIndexCheck;
+    this.toolIndexCheck = toolIndexCheck;
+    this.buildCallback = buildCallback;
+    this.buildAllFromSource = buildAllFromSource;
+    this.listener = listener;
+  }
+
+  /// Builds the wheel of a build tool. The tool may need other tools to be built first, so calls
+  /// can be recursive.
+  public interface BuildCallback {
+    BuiltWheel build(PackageBuildPlan plan) throws InterruptedException;
+
+    BuiltWheel build(Path folder, PackageManagerBuildConfig installer) throws InterruptedException;
+  }
+
+  /// What to do if a build tool has no usable wheel: build the tool from source, or fail.
+  public enum OnMissingWheel {
+    BUILD,
+    FAIL
+  }
+
+  /// Options for resolving build requirements.
+  ///
+  /// @param cutoffs the `exclude-newer` dates to try, in order, until resolution succeeds
+  public record ResolveOptions(
+      ExcludeNewerDateProvider cutoffs,
+      PackageManagerBuildConfig installer,
+      OnMissingWheel onMissingWheel) {
+    boolean buildsTools() {
+      return onMissingWheel == OnMissingWheel.BUILD;
+    }
+  }
+
+  /// A build tool that was built locally or supplied by the user's project.
+  ///
+  /// @param sdist the sdist that the tool was built from; empty if the tool came from a folder or a
+  ///   wheel file
+  public record LocalTool(BuildToolWheel wheel, Optional<SourcePackage> sdist) {}
+
+  /// Returns a provider that prefers the wheels built by this class, and uses `fallback` for all
+  /// others.
+  BuildToolWheelProvider withFallback(BuildToolWheelProvider fallback) {
+    return (subject, pin) ->
+        find(pin).map(LocalTool::wheel).orElseGet(() -> fallback.fetch(subject, pin));
+  }
+
+  public Optional<LocalTool> find(PinnedBuildRequirement pin) {
+    return Optional.ofNullable(toolsByPin.get(pin));
+  }
+
+  /// Resolves a package's build requirements.
+  ///
+  /// A required tool may have to be built from source. Its dependencies are unknown until its wheel
+  /// exists, so this method builds the tool and then resolves again.
+  public ResolvedBuildRequirements resolve(
+      SourcePackage requester, List<Requirement> requirements, ResolveOptions options) {
+    PackageManagerBuildConfig installer = withDependencySources(requester, options.installer());
+    Map<String, String> markers = interpreter.markers();
+    SortedMap<ProjectName, BuildToolWheel> builtTools = new TreeMap<>();
+    Predicate<ProjectName> needsCustomSource =
+        name -> !builtTools.containsKey(name) && hasCustomSource(name, installer);
+    Predicate<Release> cannotUseIndexWheel =
+        release ->
+            needsCustomSource.test(release.name())
+                || (!builtTools.containsKey(release.name())
+                    && installer.needsSourceBuild(
+                        release, requester.installer(), buildAllFromSource));
+    for (Requirement requirement : requirements) {
+      if (options.buildsTools()
+          && needsCustomSource.test(requirement.name())
+          && requirement.appliesTo(markers, Set.of())) {
+        builtTools.put(
+            requirement.name(),
+            buildFromCustomSource(requester, requirement.name(), installer, Optional.empty()));
+      }
+    }
+    while (true) {
+      BuildToolConstraints constraints =
+          new BuildToolConstraints(
+              requester.installer(),
+              requester.installer().constraints(markers),
+              List.copyOf(builtTools.values()),
+              requester.config().allBuildRequires());
+      MissingTool missingTool;
+      try {
+        ResolvedBuildRequirements resolution =
+            resolver.resolve(requester.subject(), requirements, options.cutoffs(), constraints);
+        Optional<Release> toolToBuild =
+            resolution.pins().stream()
+                .map(PinnedBuildRequirement::release)
+                .filter(cannotUseIndexWheel)
+                .findFirst();
+        if (toolToBuild.isEmpty()) {
+          return resolution;
+        }
+        missingTool =
+            new MissingTool(
+                Requirement.parse(toolToBuild.get().toString()),
+                BuildRequirementResolver.resolutionError(
+                    requester.subject(),
+                    toolToBuild.get().displayName() + " has no sdist",
+                    "take it out of no-binary, and remove any patch for it"));
+      } catch (AsamanException e) {
+        missingTool =
+            new MissingTool(
+                findMissingTool(e.problem(), installer, needsCustomSource).orElseThrow(() -> e), e);
+      }
+      ProjectName name = missingTool.requirement().name();
+      if (!options.buildsTools() || builtTools.containsKey(name)) {
+        throw missingTool.failure();
+      }
+      builtTools.put(
+          name,
+          needsCustomSource.test(name)
+              ? buildFromCustomSource(requester, name, installer, Optional.empty())
+              : build(
+                  requester,
+                  name,
+                  new PackageBuildPlan(
+                      findSdist(missingTool.requirement(), options, constraints)
+                          .orElseThrow(missingTool::failure),
+                      Optional.empty(),
+                      installer)));
+    }
+  }
+
+  /// A tool that must be built from source, with the error to throw if that is not possible.
+  private record MissingTool(Requirement requirement, AsamanException failure) {}
+
+  /// Examines a dependency resolution error, and returns the build tool that must be built from
+  /// source to fix it, if any. Such a tool has no published wheel, or comes from a path, git
+  /// repository or URL.
+  private static Optional<Requirement> findMissingTool(
+      Problem problem,
+      PackageManagerBuildConfig installer,
+      Predicate<ProjectName> needsCustomSource) {
+    if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError)
+        || resolutionError.indexUnreachable()) {
+      return Optional.empty();
+    }
+    return installer.nonIndexSources().keySet().stream()
+        .filter(name -> UvCommandFailure.mentionsProject(resolutionError, name))
+        .filter(needsCustomSource)
+        .findFirst()
+        .map(name -> Requirement.parse(name.value()))
+        .or(() -> UvCommandFailure.findRequirementWithoutWheel(resolutionError));
+  }
+
+  /// Builds each build tool that is locked as source code instead of as a wheel. Returns the given
+  /// requirements, updated to use the newly built wheels.
+  ResolvedBuildRequirements buildLockedTools(
+      SourcePackage requester,
+      ResolvedBuildRequirements tools,
+      PinnedBuildInputsFile pinFile,
+      BuildLock lock,
+      PackageManagerBuildConfig installer) {
+    List<PinnedBuildRequirement> pins =
+        tools.pins().stream()
+            .map(pin ->
+                buildLockedTool(
+                    requester, pin, new LockedTool(pinFile, lock, pin.release()), installer))
+            .toList();
+    return new ResolvedBuildRequirements(
+        tools.requirements(), pins, tools.cutoff(), tools.undatedProjects());
+  }
+
+  private PinnedBuildRequirement buildLockedTool(
+      SourcePackage requester,
+      PinnedBuildRequirement pin,
+      LockedTool lockedTool,
+      PackageManagerBuildConfig installer) {
+    ProjectName name = pin.name();
+    LockedBuildRequirement lockedRequirement = lockedTool.lock().requirement(pin.release());
+    if (installer.nonIndexSources().containsKey(name)
+        && !isCopyOfIndexSdist(name, installer, line -> isConfirmedByIndex(line, lockedTool))) {
+      PinnedBuildRequirement actualPin =
+          buildFromCustomSource(requester, name, installer, Optional.of(lockedTool)).toPin();
+      if (!actualPin.version().equals(pin.version())) {
+        throw lockedTool.staleLockError();
+      }
+      return actualPin;
+    }
+    if (!lockedRequirement.isSourceOnly()
+        && installer.needsSourceBuild(
+            pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
+      throw lockedTool.staleLockError();
+    }
+    // Skip the build if the tool is pinned as a wheel. Also skip it with --build-deps=source,
+    // because a separate step then builds all tools.
+    if (!lockedRequirement.isSourceOnly() || buildAllFromSource) {
+      return pin;
+    }
+    DistributionFile sdist =
+        lockedRequirement.files().stream().findFirst().orElseThrow(lockedTool::staleLockError);
+    SdistFetchRequest request =
+        new SdistFetchRequest.BuildTool(
+            pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
+    toolIndexCheck.requireListed(sourceFetcher.fetch(request).toPin(lockedTool.pinFile(), sdist));
+    // This tool is built from source, so it has build requirements of its own. `asaman verify`
+    // demands that the build lock file pins them. Unpinned versions would be chosen by that file's
+    // `exclude-newer` date, which an attacker could edit.
+    if (lockedTool.entry().isEmpty()
+        && lockedTool.pinFile().strict()
+        && lockedTool.pinFile().kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK) {
+      throw AsamanException.staleLock(
+          lockedTool.pinFile(),
+          "it does not pin the build of the tool " + pin.release().displayName());
+    }
+    return build(requester, name, new PackageBuildPlan(request, lockedTool.entry(), installer))
+        .toPin();
+  }
+
+  /// Returns true if an sdist that is required by URL or path is also published on the package
+  /// index.
+  ///
+  /// asaman's lock file marks an sdist as published by listing its upload time. Without an upload
+  /// time, this method returns false. The lock file is untrusted, so an sdist marked as published
+  /// is looked up on the index. Throws if it is missing there.
+  private boolean isConfirmedByIndex(RequirementLine line, LockedTool lockedTool) {
+    Optional<DistributionFile> datedSdist =
+        lockedTool.lock().requestedPackages().stream()
+            .filter(lockedPackage -> lockedPackage.satisfies(line))
+            .map(LockedPackage::sdist)
+            .filter(file -> file.uploadTime().isPresent())
+            .findFirst();
+    datedSdist.ifPresent(file -> {
+      SourcePackage source =
+          sourceFetcher.fetch(
+              new SdistFetchRequest.FromRequirement(line, ProjectConfig.NONE, datedSdist));
+      sdistIndexCheck.requireListed(source.toPin(lockedTool.pinFile(), file));
+    });
+    return datedSdist.isPresent();
+  }
+
+  /// Identifies one build tool in a build lock.
+  private record LockedTool(PinnedBuildInputsFile pinFile, BuildLock lock, Release release) {
+    Optional<PinnedVersionsOrigin.Locked> entry() {
+      return Optional.ofNullable(lock.packages().get(release))
+          .map(lockedPackage -> new PinnedVersionsOrigin.Locked(pinFile, lock, lockedPackage));
+    }
+
+    AsamanException staleLockError() {
+      return AsamanException.staleLock(
+          pinFile,
+          "its build tool " + release.displayName() + " is not the one that your project names");
+    }
+  }
+
+  /// If the package comes from git, adds its `[tool.uv.sources]` table to the installer settings.
+  /// That table may say where to download the package's build tools.
+  private PackageManagerBuildConfig withDependencySources(
+      SourcePackage requester, PackageManagerBuildConfig installer) {
+    return requester.isCommit()
+        ? installer.withSourcesOf(
+            new NativeDependencyScanner(requester, sourceFetcher.store()).readPyproject())
+        : installer;
+  }
+
+  private boolean hasCustomSource(ProjectName name, PackageManagerBuildConfig installer) {
+    return installer.nonIndexSources().containsKey(name)
+        && !isCopyOfIndexSdist(
+            name,
+            installer,
+            line ->
+                sourceFetcher
+                    .findUploadTime(
+                        sourceFetcher.fetch(
+                            new SdistFetchRequest.FromRequirement(
+                                line, installer.config(), Optional.empty())))
+                    .isPresent());
+  }
+
+  /// Returns true if the user specified a build tool as the URL or path of an sdist, and the
+  /// package index has the same sdist. Such a tool is treated as if it came from the index.
+  private static boolean isCopyOfIndexSdist(
+      ProjectName name, PackageManagerBuildConfig installer, Predicate<RequirementLine> isListed) {
+    return installer
+        .findRequirement(name)
+        .filter(line -> line.target().fileName().filter(ArchiveFileExtensions::isSdist).isPresent())
+        .filter(isListed)
+        .isPresent();
+  }
+
+  private BuildToolWheel buildFromCustomSource(
+      SourcePackage requester,
+      ProjectName name,
+      PackageManagerBuildConfig installer,
+      Optional<LockedTool> lockedTool) {
+    PackageManagerBuildConfig.NonIndexSource location =
+        Objects.requireNonNull(installer.nonIndexSources().get(name));
+    if (location.folder().isPresent()) {
+      Path folder = location.folder().get();
+      listener.onEvent(new ProgressEvent.UncacheableRun());
+      return buildOnce(requester, name, folder, () -> buildCallback.build(folder, installer));
+    }
+    RequirementLine line =
+        installer
+            .findRequirement(name)
+            .filter(candidate -> !(candidate.target() instanceof RequirementTarget.Named))
+            .orElseThrow(() ->
+                BuildRequirementResolver.resolutionError(
+                    requester.subject(),
+                    location.declaredIn()
+                        + " says that "
+                        + name
+                        + " is not from an index, and this run has no source of it",
+                    "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]"));
+    if (line.target().fileName().filter(ArchiveFileExtensions::isWheel).isPresent()) {
+      return downloadWheel(
+          new WheelDownloadPlan(
+              line,
+              lockedTool.flatMap(tool -> tool.lock().findPublishedWheel(line)),
+              lockedTool.map(LockedTool::pinFile)));
+    }
+    Optional<PinnedVersionsOrigin.Locked> entry = lockedTool.flatMap(tool -> tool.entry());
+    return build(
+        requester,
+        name,
+        new PackageBuildPlan(
+            new SdistFetchRequest.FromRequirement(
+                line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
+            entry,
+            installer));
+  }
+
+  private BuildToolWheel downloadWheel(WheelDownloadPlan plan) {
+    DistributionFile file =
+        new PublishedWheelDownloader(sourceFetcher, sdistIndexCheck, interpreter, listener)
+            .fetch(plan);
+    WheelName name = WheelName.parse(file.filename());
+    BuildToolWheel tool =
+        new BuildToolWheel(
+            name.name(),
+            name.version(),
+            file.filename(),
+            file.digest().orElseThrow(),
+            BuildToolWheel.Origin.ALLOWED);
+    toolsByPin.put(tool.toPin(), new LocalTool(tool, Optional.empty()));
+    return tool;
+  }
+
+  /// Chooses the sdist for a build tool that must be built from source.
+  ///
+  /// If the application pins a version of the tool, and the build constraints allow that version,
+  /// uses it. Otherwise uses the newest allowed version that was published before the
+  /// `--exclude-newer` date.
+  private Optional<SdistFetchRequest> findSdist(
+      Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
+    ProjectConfig config = options.installer().config();
+    VersionSpecifierSet allowedVersions =
+        constraints
+            .constraintsFor(requirement.name())
+            .map(constraint -> constraint.requirement().specifier())
+            .reduce(requirement.specifier(), VersionSpecifierSet::and);
+    List<Hash> hashes =
+        constraints
+            .constraintsFor(requirement.name())
+            .flatMap(constraint -> constraint.hashes().stream())
+            .toList();
+    Optional<SdistFetchRequest> pinnedSdist =
+        options
+            .installer()
+            .findRequirement(requirement.name())
+            .filter(line ->
+                hashes.isEmpty()
+                    && line.target()
+                        instanceof RequirementTarget.Named(Requirement applicationRequirement)
+                    && applicationRequirement
+                        .specifier()
+                        .pinnedVersion()
+                        .filter(allowedVersions::contains)
+                        .isPresent())
+            .map(line -> new SdistFetchRequest.FromRequirement(line, config, Optional.empty()));
+    DependencyCooldown cooldown = constraints.settings().excludeNewer(requirement.name());
+    return pinnedSdist.or(() ->
+        options.cutoffs().all().stream()
+            .flatMap(cutoff ->
+                new SdistFinder(buildIndex)
+                        .findNewestBefore(
+                            requirement.name(),
+                            allowedVersions,
+                            Version.parse(interpreter.version()),
+                            cutoff.applyCooldown(cooldown, Instant.now()).instant())
+                        .stream())
+            .findFirst()
+            .map(candidate ->
+                new SdistFetchRequest.BuildTool(
+                    new Release(requirement.name(), candidate.version()),
+                    hashes,
+                    config,
+                    Optional.of(candidate.file()))));
+  }
+
+  private BuildToolWheel build(SourcePackage requester, ProjectName name, PackageBuildPlan plan) {
+    return buildOnce(
+        requester,
+        name,
+        List.of(plan.sdistRequest(), plan.installerSettings(name)),
+        () -> buildCallback.build(plan));
+  }
+
+  /// Builds a tool, or reuses this run's earlier result. Only one thread builds tools at a time, so
+  /// that two tools cannot deadlock waiting for each other.
+  private synchronized BuildToolWheel buildOnce(
+      SourcePackage requester,
+      ProjectName name,
+      Object sourceKey,
+      ValueOrProblem.Step<BuiltWheel> buildStep) {
+    if (buildStack.contains(name.value()) || buildStack.size() == MAX_BUILD_DEPTH) {
+      throw BuildRequirementResolver.resolutionError(
+          requester.subject(),
+          "these tools need each other to be built: " + String.join(", ", buildStack) + ", " + name,
+          "let one of them be a wheel of your index");
+    }
+    ValueOrProblem<BuildToolWheel> result = resultsBySource.get(sourceKey);
+    if (result == null) {
+      buildStack.addLast(name.value());
+      try {
+        result =
+            ValueOrProblem.capture(
+                name.value(), _ -> {}, () -> rememberBuiltTool(buildStep.run(), name));
+        resultsBySource.put(sourceKey, result);
+      } catch (InterruptedException _) {
+        throw ParallelTasks.cancelled("interrupted while building " + name);
+      } finally {
+        buildStack.removeLast();
+      }
+    }
+    result
+        .problem()
+        .ifPresent(problem -> {
+          throw new AsamanException(new Problem.BuildDependencyFailed(name.value(), problem));
+        });
+    return result.value().orElseThrow();
+  }
+
+  private BuildToolWheel rememberBuiltTool(BuiltWheel wheel, ProjectName name) {
+    if (!wheel.source().name().equals(name)) {
+      throw AsamanException.badFile(
+          wheel.subject(), "is not the source of " + name, "correct [tool.uv.sources]");
+    }
+    listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
+    listener.onEvent(
+        new ProgressEvent.VerboseMessage(
+            "the build tool " + wheel.release().displayName() + " is built from source"));
+    BuildToolWheel tool = toToolWheel(wheel);
+    toolsByPin.put(
+        tool.toPin(),
+        new LocalTool(tool, Optional.of(wheel.source()).filter(source -> !source.isFolder())));
+    return tool;
+  }
+
+  public static BuildToolWheel toToolWheel(BuiltWheel wheel) {
+    return new BuildToolWheel(
+        wheel.source().name(),
+        wheel.source().version(),
+        wheel.toolWheel().fileName(),
+        wheel.toolWheel().digest(),
+        BuildToolWheel.Origin.SOURCE);
+  }
+}

@@ -1,0 +1,210 @@
+package org.asaman.engine.build.wheel;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.index.LockedDistributionVerifier;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
+import org.asaman.engine.plan.LocalProjectBuildPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SdistFetchRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.SettingsListSorter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.Version;
+
+/// Prepares a package for building: fetches its source, applies the user's settings, and selects
+/// its compilers and libraries.
+///
+/// @param sdistIndexCheck verifies that the package index lists a dependency's locked sdist
+/// @param toolIndexCheck verifies that the package index lists a build tool's locked sdist
+/// @param cachePolicy whether the versions of conda packages and git dependencies may come from the
+///   cache
+public record SourceCodePreparer(
+    SourceFetcher sourceFetcher,
+    GitDependencyArchiver gitArchiver,
+    TargetSystem system,
+    LockedDistributionVerifier sdistIndexCheck,
+    LockedDistributionVerifier toolIndexCheck,
+    BuildToolAgeCheck excludeNewerCheck,
+    CachePolicy cachePolicy,
+    ProgressListener listener) {
+  public SourcePackage prepare(PackageBuildPlan plan) throws InterruptedException {
+    return withPins(plan, fetchCompatible(plan));
+  }
+
+  /// Fetches a package's source and checks its `requires-python`. This is faster than [#prepare],
+  /// which also resolves compilers and libraries from conda-forge.
+  public SourcePackage fetchCompatible(PackageBuildPlan plan) throws InterruptedException {
+    // `asaman verify` may rebuild a wheel with a different Python version than the original build
+    // used. It therefore checks `requires-python` only if the build lock file pins the Python
+    // version.
+    boolean skipPythonCheck =
+        plan.pins() instanceof PinnedVersionsOrigin.Recorded
+            || plan.lockedPins()
+                .filter(pins -> pins.pinFile().strict() && !pins.pinsPython())
+                .isPresent();
+    return skipPythonCheck ? fetch(plan) : requireCompatiblePython(fetch(plan));
+  }
+
+  /// Fetches a package's source, and attaches the user's uv or pip build settings to the result.
+  /// Compilers and libraries are not selected yet.
+  public SourcePackage fetch(PackageBuildPlan plan) throws InterruptedException {
+
+    SourcePackage source =
+        plan.sdistRequest() instanceof SdistFetchRequest.FromRequirement request
+                && request.line().target() instanceof RequirementTarget.Git git
+            ? gitArchiver.fetch(request, git, plan, cachePolicy)
+            : sourceFetcher.fetch(plan.sdistRequest());
+    InstallerBuildSettings settings = plan.installerSettings(source.name());
+    if (plan.sdistRequest() instanceof SdistFetchRequest.BuildTool) {
+      checkBuildConstraints(source, settings);
+    }
+    return source.with(settings);
+  }
+
+  /// Throws if a build tool's sdist does not match the hashes in the user's build constraints.
+  private void checkBuildConstraints(SourcePackage tool, InstallerBuildSettings settings) {
+    Path sdist = sourceFetcher.store().verifiedPath(tool.sdist().digest());
+    for (InstallerBuildSettings.Constraint constraint :
+        settings.constraints(system.toolPython().markers())) {
+      if (!constraint.hashes().isEmpty()
+          && !constraint.allows(tool.release(), hashes -> FileHasher.matchesAny(sdist, hashes))) {
+        throw new AsamanException(
+            new Problem.HashMismatch(
+                tool.sdist().fileName() + " and your build constraint " + constraint.requirement(),
+                constraint.hashes().stream().map(Hash::toString).toList(),
+                "sha256:" + tool.sdist().digest().hash()));
+      }
+    }
+  }
+
+  public SourcePackage withPins(PackageBuildPlan plan, SourcePackage source) {
+    return switch (plan.pins()) {
+      case PinnedVersionsOrigin.None _ -> withNewPins(source);
+      case PinnedVersionsOrigin.Project project ->
+          applyPins(project.plan().pinFile(), source, project.packagePins());
+      case PinnedVersionsOrigin.Recorded record ->
+          applyAndCheckPins(
+              record.file(),
+              requireListedOnIndex(record.file(), plan.sdistRequest(), source),
+              record.packagePins());
+      case PinnedVersionsOrigin.Locked pins -> {
+        PinnedBuildInputsFile pinFile = pins.pinFile();
+        pins.requireLockedPython(system.python());
+        excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
+        yield applyLockEntry(
+            pinFile,
+            pins.entry(),
+            plan.installer().forPackage(source.name()),
+            requireListedOnIndex(pinFile, plan.sdistRequest(), source));
+      }
+    };
+  }
+
+  /// Returns a copy of a local project's source package with its compiler and library versions
+  /// pinned. The versions come from the project's build lock, if there is one.
+  public SourcePackage withPins(LocalProjectBuildPlan plan, SourcePackage projectSource) {
+    SourcePackage source = projectSource.with(plan.installerSettings());
+    return plan.lock()
+        .map(lock ->
+            applyLockEntry(
+                plan.pinFile(), lock.projectEntry(), plan.currentInstallerSettings(), source))
+        .orElseGet(() -> withNewPins(source));
+  }
+
+  private SourcePackage applyLockEntry(
+      PinnedBuildInputsFile pinFile,
+      LockedPackage entry,
+      InstallerBuildSettings currentSettings,
+      SourcePackage source) {
+    new LockedSettingsTamperCheck(sourceFetcher.store(), pinFile)
+        .requireTrusted(entry, currentSettings);
+    SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
+    return pinnedSource.with(
+        new SettingsListSorter(entry.settings()).applyTo(pinnedSource.config()));
+  }
+
+  private SourcePackage applyAndCheckPins(
+      PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
+    SourcePackage pinnedSource = applyPins(pinFile, source, pins);
+    system.checkPins(pinFile, pinnedSource, listener);
+    return pinnedSource;
+  }
+
+  private SourcePackage applyPins(
+      PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
+    SourcePackage pinnedSource =
+        system.withPinnedCondaPackages(
+            source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
+    return new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
+        .fetchPinned(pinFile, pins.wraps());
+  }
+
+  private SourcePackage withNewPins(SourcePackage source) {
+    SourcePackage pinnedSource =
+        system.withPinnedCondaPackages(
+            source, Optional.empty(), sourceFetcher.index(), cachePolicy, listener);
+    return system.rules().pinsMesonWraps()
+        ? new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
+            .fetchAndPin(listener)
+        : pinnedSource;
+  }
+
+  /// Checks that the sdist named in asaman's lock file is really listed on the package index, and
+  /// throws otherwise.
+  ///
+  /// No check is needed if the user's requirements already identify the sdist, for example with
+  /// `--hash`.
+  private SourcePackage requireListedOnIndex(
+      PinnedBuildInputsFile pinFile, SdistFetchRequest request, SourcePackage source) {
+    switch (request) {
+      case SdistFetchRequest.FromRequirement lineRequest ->
+          lineRequest
+              .lockedSdist()
+              .filter(_ -> !lineRequest.line().pinsSdist())
+              .ifPresent(file -> sdistIndexCheck.requireListed(source.toPin(pinFile, file)));
+      case SdistFetchRequest.BuildTool toolRequest ->
+          toolRequest
+              .lockedSdist()
+              .ifPresent(file -> toolIndexCheck.requireListed(source.toPin(pinFile, file)));
+      case SdistFetchRequest.LocalFile _ -> {}
+    }
+    return source;
+  }
+
+  /// Throws if the package's `requires-python` excludes the target interpreter, as pip does.
+  public SourcePackage requireCompatiblePython(SourcePackage source) {
+    String pythonVersion = system.python().version();
+    source
+        .requiresPython()
+        .filter(specifier -> !SdistFinder.allowsPython(specifier, Version.parse(pythonVersion)))
+        .ifPresent(specifier -> {
+          throw system
+              .python()
+              .unsuitableError(
+                  "is Python "
+                      + pythonVersion
+                      + ", but "
+                      + source.subject()
+                      + " requires "
+                      + specifier,
+                  "pass another one with --python");
+        });
+    return source;
+  }
+}

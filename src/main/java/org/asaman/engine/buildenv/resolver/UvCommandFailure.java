@@ -1,0 +1,156 @@
+package org.asaman.engine.buildenv.resolver;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+
+/// The stderr and exit code of a failed uv command. [#toException] strips colors, credentials and
+/// advice about uv's own options from the message.
+///
+/// To decide whether to retry, the resolver looks only at the exit code and the wheel names in
+/// stderr, because uv's wording may change between versions.
+public record UvCommandFailure(String stderr, int exitCode) {
+  /// uv's exit code for unsatisfiable requirements. Other nonzero codes mean that uv could not
+  /// finish.
+  private static final int NO_SOLUTION_EXIT_CODE = 1;
+
+  private static final Pattern WHEEL_NAME_PATTERN =
+      Pattern.compile("\\b[A-Za-z0-9][\\w.!+-]{0,250}\\.whl\\b");
+
+  private static final Pattern ANSI_ESCAPE_PATTERN = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
+  private static final Pattern CREDENTIALS_PATTERN = Pattern.compile("://[^/@\\s]*@");
+  private static final Pattern UV_ADVICE_PATTERN =
+      Pattern.compile(
+          " Consider (using|adding|passing|setting) .*$| \\(i\\.e\\., with `--no-build`\\)");
+  private static final Pattern NO_UPLOAD_DATE_PATTERN =
+      Pattern.compile("^warning: `([A-Za-z0-9._]+)-[^`]*\\.whl` is missing an upload date");
+  private static final Pattern NO_WHEEL_PATTERN =
+      Pattern.compile(
+          " ([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)((?:,?(?:[<>]=?|[=!]=)\\d[\\w.!]*){0,4}) ha(?:s|ve) no (?:usable wheels|wheels with a matching)");
+  private static final int MAX_LINES = 20;
+
+  /// Advice to show when uv's error output matches `regex`. The first matching hint is used.
+  private record Hint(String regex, String advice) {}
+
+  private static final Hint NETWORK_HINT =
+      new Hint(
+          "Failed to fetch|error sending request|Failed to download|network was disabled",
+          "check the network and the index, or use --find-links DIR with --no-index");
+
+  private static final List<Hint> HINTS =
+      List.of(
+          new Hint(
+              "no usable wheels|Wheels are required|no wheels with a matching",
+              "a build tool has no wheel for this Python; use another --python, or a later --exclude-newer DATE"),
+          new Hint(
+              "Hash mismatch",
+              "a file is not the one that was resolved: do not use it, and tell who runs the index"),
+          new Hint(
+              "40[13] |Unauthorized|Forbidden|lack of valid authentication",
+              "check the credentials of the index"),
+          new Hint(
+              "exclude-newer|there are no versions|is missing an upload date",
+              "they were not on the index at that date: choose a later one with --exclude-newer DATE"),
+          NETWORK_HINT,
+          new Hint("certificate", "name the index's certificates in pip's setting cert"),
+          new Hint(
+              "not found in the package registry|not found in the provided package locations",
+              "name the index that has it with --with-index URL, or a folder with --find-links DIR"));
+
+  /// Returns the requirement for which uv reported that no usable wheel exists, if any.
+  public static Optional<Requirement> findRequirementWithoutWheel(
+      Problem.UnresolvedBuildRequirements problem) {
+    return NO_WHEEL_PATTERN
+        .matcher(joinDetails(problem))
+        .results()
+        .findFirst()
+        .map(match -> Requirement.parse(match.group(1) + match.group(2)));
+  }
+
+  public static boolean mentionsProject(
+      Problem.UnresolvedBuildRequirements problem, ProjectName project) {
+    return List.of(joinDetails(problem).split("[^\\w-]+")).contains(project.value());
+  }
+
+  private static String joinDetails(Problem.UnresolvedBuildRequirements problem) {
+    return String.join(" ", problem.resolverOutput()).replaceAll("\\s+", " ");
+  }
+
+  public static UvCommandFailure of(ChildProcess.ProcessResult result) {
+    return new UvCommandFailure(
+        result.stderr().isBlank()
+            ? "uv ended with exit code " + result.exitCode() + " and said nothing"
+            : result.stderr(),
+        result.exitCode());
+  }
+
+  public UvCommandFailure withoutText(String text) {
+    return new UvCommandFailure(stderr.replace(text, ""), exitCode);
+  }
+
+  /// Returns true if uv could not finish, as when the index is unreachable, and false if it found
+  /// the requirements unsatisfiable.
+  boolean isFatal() {
+    return exitCode != NO_SOLUTION_EXIT_CODE;
+  }
+
+  /// Finds the projects that `--exclude-newer` rejected for lack of an upload time. Takes the wheel
+  /// names from uv's error output, and looks each one up on the index.
+  Set<ProjectName> findUndatedProjects(PackageIndexClient index) {
+    Set<String> wheelNames =
+        WHEEL_NAME_PATTERN
+            .matcher(stderr)
+            .results()
+            .map(match -> match.group())
+            .collect(Collectors.toSet());
+    return wheelNames.stream()
+        .map(file -> file.split("-")[0])
+        .filter(name -> name.matches("[\\w.]*[A-Za-z0-9]"))
+        .map(ProjectName::of)
+        .distinct()
+        .filter(name ->
+            index.listFiles(name).stream()
+                .anyMatch(
+                    file -> wheelNames.contains(file.filename()) && file.uploadTime().isEmpty()))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  public AsamanException toException(String subject) {
+    List<String> details =
+        sanitizedLines().stream()
+            .filter(line -> !line.isBlank() && !NO_UPLOAD_DATE_PATTERN.matcher(line).find())
+            .filter(line -> !line.matches("(Resolved|Prepared|Using Python|Installed) .*"))
+            .map(line -> UV_ADVICE_PATTERN.matcher(line).replaceFirst(""))
+            .limit(MAX_LINES)
+            .toList();
+    Optional<Hint> hint =
+        HINTS.stream()
+            .filter(candidate -> Pattern.compile(candidate.regex()).matcher(stderr).find())
+            .findFirst();
+    return new AsamanException(
+        new Problem.UnresolvedBuildRequirements(
+            subject,
+            details,
+            hint.map(Hint::advice).orElse(""),
+            hint.map(NETWORK_HINT::equals).orElseGet(this::isFatal)));
+  }
+
+  private List<String> sanitizedLines() {
+    String plain = ANSI_ESCAPE_PATTERN.matcher(stderr).replaceAll("");
+    return CREDENTIALS_PATTERN
+        .matcher(plain)
+        .replaceAll("://")
+        .lines()
+        .map(String::stripTrailing)
+        .toList();
+  }
+}

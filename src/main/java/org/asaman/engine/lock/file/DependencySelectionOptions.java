@@ -1,0 +1,152 @@
+package org.asaman.engine.lock.file;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.config.OnlyBinaryOptionValue;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SyncCommandConfig;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// The user's choice of packages from a dependency file such as `uv.lock`.
+///
+/// @param onlyBinary the packages to download as wheels instead of building them, in addition to
+///   those in the project's `only-binary` setting
+/// @param createdBy the command that creates the build lock file: `asaman lock` or `asaman sync`
+public record DependencySelectionOptions(
+    GroupAndExtraSelection selection,
+    Set<OnlyBinaryOptionValue> onlyBinary,
+    LockfileCreatorCommand createdBy,
+    Optional<SyncSettings> syncSettings) {
+  public static final DependencySelectionOptions DEFAULT =
+      new DependencySelectionOptions(
+          GroupAndExtraSelection.BUILD_DEFAULTS,
+          Set.of(),
+          LockfileCreatorCommand.LOCK,
+          Optional.empty());
+
+  private static final String ONLY_BINARY_PREFIX = "--only-binary=";
+
+  /// The settings that `asaman sync` uses for one dependency file, such as `uv.lock`.
+  ///
+  /// @param lockOptions the options for creating the build lock file, such as Python versions and
+  ///   platforms
+  /// @param output the folder that receives the built wheels. asaman must not fetch packages from
+  ///   this folder
+  public record SyncSettings(BuildLockOptions lockOptions, Path output) {}
+
+  /// Reads which extras, groups and `only-binary` packages the user has selected.
+  ///
+  /// The selection comes from the `[tool.asaman.sync]` settings. If those are missing, it comes
+  /// from the build lock file, where older asaman versions saved the selection.
+  ///
+  /// @param input the project's dependency file, such as `uv.lock`
+  public static DependencySelectionOptions readFor(Path input) {
+    ProjectConfig settings =
+        BuildLockOptions.withLockedPythonOrder(UnixFileOwnership.readConfigBeside(input), input);
+    return settings
+        .findSyncConfig(input)
+        .map(table -> of(table, settings))
+        .or(() ->
+            Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
+                .filter(lockedSelection ->
+                    lockedSelection.createdBy == LockfileCreatorCommand.EARLIER_SYNC))
+        .orElse(DEFAULT);
+  }
+
+  public static DependencySelectionOptions of(SyncCommandConfig table, ProjectConfig settings) {
+    return new DependencySelectionOptions(
+        table.selection(),
+        table.onlyBinary(),
+        LockfileCreatorCommand.SYNC,
+        Optional.of(
+            new SyncSettings(
+                BuildLockOptions.of(table, settings), settings.forInput(table.input()).output())));
+  }
+
+  /// Returns true if the build lock is maintained by `asaman sync` rather than by `asaman lock`.
+  public boolean isSynced() {
+    return createdBy != LockfileCreatorCommand.LOCK;
+  }
+
+  public DependencySelectionOptions with(
+      GroupAndExtraSelection newSelection, Set<OnlyBinaryOptionValue> newOnlyBinary) {
+    return new DependencySelectionOptions(newSelection, newOnlyBinary, createdBy, syncSettings);
+  }
+
+  /// Parses options such as `--extra=db` and `--only-binary=numpy`. This is the inverse of
+  /// [#options].
+  static DependencySelectionOptions parse(List<String> options, LockfileCreatorCommand createdBy) {
+    return new DependencySelectionOptions(
+        GroupAndExtraSelection.parse(
+            options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
+        options.stream()
+            .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))
+            .map(option ->
+                OnlyBinaryOptionValue.parse(option.substring(ONLY_BINARY_PREFIX.length())))
+            .collect(Collectors.toCollection(TreeSet::new)),
+        createdBy,
+        Optional.empty());
+  }
+
+  /// Returns this selection as command-line options.
+  public List<String> options() {
+    return Stream.concat(
+            selection.toOptions().stream(),
+            onlyBinary.stream().sorted().map(name -> ONLY_BINARY_PREFIX + name))
+        .toList();
+  }
+
+  /// Returns true if the user marked this package as `only-binary` for the given Python and
+  /// platform. Its wheel is then downloaded instead of built.
+  public boolean usesPublishedWheel(
+      RequirementLine requirement, ProjectConfig config, PythonBuildTarget target) {
+    return requirement
+        .project()
+        .filter(name ->
+            config.onlyBinary().contains(name)
+                || onlyBinary.stream()
+                    .anyMatch(entry -> entry.name().equals(name) && target.isCoveredBy(entry)))
+        .isPresent();
+  }
+
+  /// Returns a copy with more packages in its `only-binary` list. A package is added if the build
+  /// lock file pins a prebuilt wheel for it.
+  ///
+  /// A package may be added for only some platforms. For example, if it is prebuilt on ARM but
+  /// built from source on x86-64, it is added only for ARM.
+  public DependencySelectionOptions withOnlyBinaryFrom(
+      List<BuildLock> buildLocks, List<RequirementLine> requirements) {
+    Set<OnlyBinaryOptionValue> names = new TreeSet<>(onlyBinary);
+    for (RequirementLine requirement : requirements) {
+      List<BuildLock> binaryTargets =
+          buildLocks.stream()
+              .filter(lock ->
+                  lock.findPublishedWheel(requirement).isPresent()
+                      && !usesPublishedWheel(requirement, ProjectConfig.NONE, lock.target()))
+              .toList();
+      boolean isBuiltOnOtherPlatform =
+          buildLocks.stream()
+              .filter(lock ->
+                  lock.requestedPackages().stream()
+                      .anyMatch(entry -> entry.matchesName(requirement)))
+              .anyMatch(lock ->
+                  binaryTargets.stream()
+                      .noneMatch(other -> other.target().platform() == lock.target().platform()));
+      binaryTargets.forEach(lock ->
+          names.add(
+              new OnlyBinaryOptionValue(
+                  requirement.project().orElseThrow(),
+                  Optional.of(lock.target().platform().toString())
+                      .filter(_ -> isBuiltOnOtherPlatform))));
+    }
+    return with(selection, names);
+  }
+}

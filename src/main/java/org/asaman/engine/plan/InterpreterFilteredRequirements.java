@@ -1,0 +1,87 @@
+package org.asaman.engine.plan;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
+import org.asaman.engine.plan.packagemanager.PackageManagerBuildConfig;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.formats.applock.SkippedDependencyReport;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.Version;
+
+/// The requirements from a file such as `requirements.txt` or `uv.lock`, filtered for one Python
+/// interpreter.
+///
+/// @param config the project's asaman settings
+/// @param installer the settings of the project's installer (pip or uv). They are loaded only for
+///   commands that build wheels
+public record InterpreterFilteredRequirements(
+    Path path,
+    RequirementsFile file,
+    List<RequirementLine> lines,
+    ProjectConfig config,
+    SkippedDependencyReport omissions,
+    PackageManagerBuildConfig installer) {
+
+  /// Returns the project's settings, plus the `--seed` and `--allow-binary` values saved in the
+  /// build lock file. Both options name build tools that may be downloaded instead of built.
+  ///
+  /// If the settings have a `[tool.asaman.sync]` table, it takes precedence, and the saved values
+  /// are ignored.
+  ProjectConfig configWithBinariesOf(BuildLock lock) {
+    return config.findSyncConfig(path).isPresent()
+        ? config
+        : config.withSeedsAndAllowBinary(
+            lock.binaryTools(BuildToolWheel.Origin.SEED),
+            lock.binaryTools(BuildToolWheel.Origin.ALLOWED));
+  }
+
+  /// Returns true if the package is downloaded as a wheel instead of being built. Throws if the
+  /// user also configured a patch for it, because patches apply only to source builds.
+  public boolean usesPublishedWheel(
+      RequirementLine line, DependencySelectionOptions selection, PythonBuildTarget target) {
+    if (!selection.usesPublishedWheel(line, config, target)) {
+      return false;
+    }
+    if (isPatched(line)) {
+      throw AsamanException.badFile(
+          config.file(),
+          "has a patch for " + line.project().orElseThrow() + ", whose published wheel is taken",
+          "remove the patch, or take the package out of only-binary");
+    }
+    return true;
+  }
+
+  /// Returns true if the settings have a patch that may apply to this requirement.
+  public boolean isPatched(RequirementLine line) {
+    Optional<Version> version =
+        line.target() instanceof RequirementTarget.Named(Requirement requirement)
+            ? requirement.specifier().pinnedVersion()
+            : Optional.empty();
+    return config.packageEntries().stream()
+        .anyMatch(entry ->
+            line.project().equals(Optional.of(entry.name()))
+                && !entry.settings().patches().isEmpty()
+                && version.map(entry.versions()::contains).orElse(true));
+  }
+
+  InterpreterFilteredRequirements withSourcesOf(List<InterpreterFilteredRequirements> inputs) {
+    return new InterpreterFilteredRequirements(
+        path,
+        file,
+        lines,
+        config,
+        omissions,
+        inputs.stream()
+            .map(InterpreterFilteredRequirements::installer)
+            .reduce(installer, PackageManagerBuildConfig::withSourcesOf));
+  }
+}

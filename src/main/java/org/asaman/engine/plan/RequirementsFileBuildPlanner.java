@@ -1,0 +1,211 @@
+package org.asaman.engine.plan;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.BuildLockWriter;
+import org.asaman.engine.lock.file.DependencySelectionOptions;
+import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.ToolchainOptions;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// Plans the builds for one requirements file, using the versions pinned in its build lock file.
+///
+/// @param lockFile the build lock file next to the requirements file
+/// @param bundleLock the build lock file inside the offline archive given with `--bundle`, if any
+record RequirementsFileBuildPlanner(
+    InterpreterFilteredRequirements input,
+    ParsedProjectFileCache.LazyLock lockFile,
+    PythonInterpreter interpreter,
+    BuildRequest request,
+    Optional<BuildLock> bundleLock) {
+
+  /// Decides whether to build or download each requirement, and tells the user which build lock
+  /// file is used.
+  ///
+  /// @param packages an output list, to which the packages to build are added
+  /// @param publishedWheels an output list, to which the wheels to download are added
+  void plan(
+      List<PackageBuildPlan> packages,
+      List<WheelDownloadPlan> publishedWheels,
+      ProgressListener listener) {
+    Path file = BuildLockFile.pathFor(input.path());
+    boolean isLockIgnored = !request.settings().isolation();
+    Optional<BuildLock> lock = isLockIgnored ? Optional.empty() : selectLock(file);
+    if (isLockIgnored && Files.exists(file)) {
+      listener.note(file + " is not used: --no-isolation installs nothing");
+    }
+    if (!request.packages().isSynced()) {
+      reportUnusedSettings(lock, listener);
+    }
+    // Decide which packages to download as wheels instead of building them (`only-binary`).
+    // `[tool.asaman.sync]` settings, if present, are used as they are. Without them, extend the
+    // user's selection with the published wheels listed in the build lock file.
+    DependencySelectionOptions selection =
+        request.packages().syncSettings().isPresent()
+            ? request.packages()
+            : request.packages().withOnlyBinaryFrom(lock.stream().toList(), input.lines());
+    List<RequirementLine> linesToBuild = new ArrayList<>();
+    for (RequirementLine line : input.lines()) {
+      Optional<DistributionFile> wheel =
+          lock.flatMap(buildLock -> buildLock.findPublishedWheel(line));
+      if (input.usesPublishedWheel(line, selection, interpreter.target())) {
+        publishedWheels.add(new WheelDownloadPlan(line, wheel, Optional.of(pinFile())));
+      } else {
+        linesToBuild.add(line);
+      }
+    }
+    if (lock.isEmpty()) {
+      if (request.lockRequiredBy().isPresent()) {
+        throw AsamanException.badFile(
+            file,
+            "not found, and " + request.lockRequiredBy().get() + " needs it",
+            "make it with " + lockCommand());
+      }
+      linesToBuild.forEach(line ->
+          packages.add(
+              PackageBuildPlan.of(line, input.config(), Optional.empty(), input.installer())));
+      return;
+    }
+    Path lockPath = pinFile().path();
+    if (request.bundle().isPresent()) {
+      requireNoNetwork(lock.get());
+    }
+    if (request.settings().buildsToolsFromSource() && !lock.get().fromSource()) {
+      throw AsamanException.badFile(
+          lockPath,
+          "does not say how to build the build tools from source",
+          "make it with " + lockCommand());
+    }
+    throwUsageIf(
+        request
+            .settings()
+            .cutoff()
+            .filter(cutoff -> !isExcludeNewerAllowed(lock.get(), cutoff))
+            .isPresent(),
+        "--exclude-newer has no effect with the lock file " + lockPath,
+        "use it with asaman lock");
+    BuildLockStalenessReport staleness =
+        BuildLockStalenessReport.of(
+            bundleLock
+                .map(buildLock -> new MultiTargetBuildLock(List.of(buildLock)))
+                .or(lockFile.content())
+                .orElseThrow(),
+            LockedInterpreter.of(interpreter),
+            input,
+            request.withPackages(selection));
+    if (staleness.has(BuildLockStalenessReport.Reason.TOOLCHAIN)) {
+      throw toolchainMismatchError(lockPath, lock.get());
+    }
+    staleness.requireUsable(pinFile());
+    if (!request.packages().isSynced()) {
+      listener.note("using the build tools pinned in " + lockPath);
+    }
+    lock.get()
+        .pythonMismatchWarning(interpreter)
+        .ifPresent(message -> listener.warn(lockPath + " " + message));
+    staleness.warnings(lockPath).forEach(listener::warn);
+    for (RequirementLine line : linesToBuild) {
+      PinnedVersionsOrigin.Locked pins =
+          new PinnedVersionsOrigin.Locked(
+              pinFile(), lock.get(), Objects.requireNonNull(staleness.entries().get(line)));
+      packages.add(PackageBuildPlan.of(line, input.config(), Optional.of(pins), input.installer()));
+    }
+  }
+
+  private AsamanException toolchainMismatchError(Path lockPath, BuildLock lock) {
+    ToolchainOptions toolchainOptions = request.settings().toolchain();
+    return AsamanException.badFile(
+        lockPath,
+        toolchainOptions.hermetic() && lock.hermeticToolchain().isEmpty()
+            ? "is not hermetic"
+            : "does not pin the toolchain " + toolchainOptions.spec().orElseThrow(),
+        "run " + lockCommand() + " " + toolchainOptions.toCommandLine());
+  }
+
+  private Optional<BuildLock> selectLock(Path file) {
+    Optional<BuildLock> localLock = lockFile.bestMatch(interpreter);
+    if (bundleLock.isEmpty()) {
+      return localLock;
+    }
+    if (localLock.isPresent()
+        && !BuildLockWriter.renderPortable(
+                localLock.get().restrictTo(bundleLock.get().packages().keySet()))
+            .equals(BuildLockWriter.renderPortable(bundleLock.get()))) {
+      throw AsamanException.staleLock(pinFile(), "it was made with a different " + file);
+    }
+    return bundleLock;
+  }
+
+  /// Throws if a locked package has the `allow-network` setting, because a build with `--bundle`
+  /// must stay offline.
+  private void requireNoNetwork(BuildLock lock) {
+    for (Release release : lock.packages().keySet()) {
+      if (input.config().forPackage(release.name(), release.version()).allowsNetwork()) {
+        throw AsamanException.badFile(
+            input.config().file(),
+            "allows " + release.name() + " the network, and --bundle uses none",
+            "take allow-network out, or build without --bundle");
+      }
+    }
+  }
+
+  /// Reports package settings that match no package, as the name may be misspelled.
+  private void reportUnusedSettings(Optional<BuildLock> lock, ProgressListener listener) {
+    Set<ProjectName> knownNames = new HashSet<>();
+    input.file().lines().forEach(line -> line.target().name().ifPresent(knownNames::add));
+    lock.ifPresent(buildLock ->
+        buildLock.packages().keySet().forEach(release -> knownNames.add(release.name())));
+    input.config().packageEntries().stream()
+        .map(ProjectConfig.PackageEntry::name)
+        .filter(name -> !knownNames.contains(name))
+        .distinct()
+        .map(name -> ": no package here is " + name + ", so its settings change nothing")
+        .forEach(message -> listener.note(input.config().file() + message));
+  }
+
+  private String lockCommand() {
+    return "asaman lock "
+        + (request.settings().buildsToolsFromSource() ? "--build-deps=source " : "")
+        + input.path();
+  }
+
+  private PinnedBuildInputsFile pinFile() {
+    return request
+        .bundle()
+        .map(bundle -> new PinnedBuildInputsFile(bundle, PinnedBuildInputsFile.Kind.BUNDLE))
+        .orElse(lockFile.file());
+  }
+
+  /// Returns true if this `--exclude-newer` date may be combined with an existing build lock file.
+  /// Both conditions must hold:
+  /// - The lock file was created with the same date.
+  /// - The build uses `asaman sync` or `--hermetic`, where locking and building share the same
+  ///   options.
+  private boolean isExcludeNewerAllowed(BuildLock lock, ExcludeNewerCutoff cutoff) {
+    return (lock.hermeticToolchain().isPresent() || request.packages().isSynced())
+        && lock.packages().values().stream()
+            .flatMap(entry -> entry.cutoff().stream())
+            .allMatch(date -> date.instant().equals(cutoff.instant()));
+  }
+}

@@ -1,0 +1,609 @@
+package org.asaman.engine.service;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.asaman.engine.build.output.BuildResult;
+import org.asaman.engine.build.output.CrossPythonWheelCache;
+import org.asaman.engine.build.output.LastBuildResultCache;
+import org.asaman.engine.build.output.LastRunCache;
+import org.asaman.engine.build.output.MissingRuntimeDependencyCheck;
+import org.asaman.engine.build.output.ValidatingWheelWriter;
+import org.asaman.engine.build.project.LocalProjectSdist;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.VariedConditionsWheelRebuilder;
+import org.asaman.engine.build.scheduler.BuildCompletionCallback;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.lock.LockAndBuildResult;
+import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.engine.lock.file.LockedSettingsTamperCheck;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.engine.plan.LocalProjectBuildPlan;
+import org.asaman.engine.plan.LockfileUpdatePlan;
+import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.engine.plan.ParsedProjectFileCache;
+import org.asaman.engine.plan.PinnedVersionsOrigin;
+import org.asaman.engine.plan.TargetSystemFactory;
+import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.plan.WheelDownloadPlan;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.LockUpdateOptions;
+import org.asaman.engine.service.request.OutputFolderLayout;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.toolchain.SharedBuildResources;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.snapshot.FileAccessTracker;
+
+/// The entry point of the build engine, which builds wheels from source.
+///
+/// Several threads may call one service concurrently. Interrupting a thread stops only the builds
+/// that this thread requested.
+public final class WheelBuildService implements AutoCloseable {
+  private final SharedBuildResources resources;
+  private final AtomicBoolean cacheChecked = new AtomicBoolean();
+
+  /// Opens the service, and creates the cache folder if it does not exist.
+  public WheelBuildService(
+      Path cacheFolder, String program, Path uv, Map<String, String> environment) {
+    this.resources =
+        new SharedBuildResources(program, uv, DiskCacheStore.open(cacheFolder), environment);
+  }
+
+  public DiskCacheStore store() {
+    return resources.store();
+  }
+
+  /// Opens the saved result of the previous run with the same arguments. If no input has changed
+  /// since then, the command can reuse that result and finish at once.
+  public LastRunCache openLastRunCache(List<?> request, ProgressListener listener) {
+    return new LastRunCache(resources, request, listener);
+  }
+
+  public String program() {
+    return resources.program();
+  }
+
+  /// Returns the user's environment variables, to pass to subprocesses such as git.
+  public Map<String, String> environment() {
+    return resources.environment();
+  }
+
+  @Override
+  public void close() {
+    resources.store().close();
+  }
+
+  /// Fails early if the requested sandbox is unavailable on this machine. Calling this is optional,
+  /// because the first build would throw the same error.
+  public void requireSandbox(BuildRequest request) {
+    resources.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
+  }
+
+  /// Builds the planned packages for one Python version and platform. If the plan asks to create or
+  /// update asaman's lock file, also pins the packages' build tools.
+  public LockAndBuildResult build(SingleTargetBuildPlan target, BuildPlanner planner)
+      throws InterruptedException {
+    ProgressListener listener = planner.listener();
+    BuildPlan plan = target.lock().map(LockfileUpdatePlan::unlockedPlan).orElse(target.buildPlan());
+    boolean mustBuildLocally =
+        target.destination() instanceof SingleTargetBuildPlan.ToVerifier
+            || (target.lock().isPresent() && !plan.projects().isEmpty());
+    Optional<RemoteServerOptions.Server> server =
+        mustBuildLocally ? Optional.empty() : selectServer(plan);
+    if (server.isEmpty() && (target.lock().isEmpty() || !plan.isLocked())) {
+      requireSandbox(plan.request());
+    }
+    int jobs =
+        server
+            .filter(RemoteServerOptions.Server::executes)
+            .map(RemoteServerOptions.Server::jobs)
+            .orElse(plan.request().settings().jobs());
+    CachePolicy cachePolicy =
+        target.lock().map(LockfileUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
+    try (RemoteBuildConnections connections =
+        RemoteBuildConnections.open(
+            server.stream().toList(), CachePolicy.USE, resources, listener)) {
+      LockAndBuildResult result =
+          new BuildComponentFactory(
+                  resources,
+                  plan,
+                  planner.systemFactory().indexClients(plan),
+                  connections.firstClient(),
+                  cachePolicy,
+                  listener)
+              .build(target, jobs);
+      result
+          .lock()
+          .ifPresent(lock ->
+              new LockedSettingsTamperCheck(store(), target.lock().orElseThrow().file())
+                  .markTrusted(lock));
+      return result;
+    }
+  }
+
+  /// Implements `asaman build`: builds the requested packages, and writes the wheels and their
+  /// build records to the output folder.
+  public BuildResult run(BuildRequest request, ProgressListener listener)
+      throws InterruptedException {
+    return FileAccessTracker.runWithChildThreads(
+        () -> run(newPlanner(request, deduplicateMessages(listener)), request));
+  }
+
+  private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {
+    writeMissingLocks(planner, request);
+    List<BuildPlan> draftPlans =
+        planner.createDrafts(request).stream()
+            .filter(plan -> hasWork(plan, "build", planner.listener()))
+            .toList();
+    List<InterpreterFilteredRequirements> inputs =
+        draftPlans.stream().flatMap(plan -> plan.inputs().stream()).toList();
+    Optional<LastBuildResultCache> lastBuildCache =
+        draftPlans.size() == 1 && selectServer(draftPlans.getFirst()).isEmpty()
+            ? LastBuildResultCache.of(
+                draftPlans.getFirst(),
+                () -> newLocalComponents(draftPlans.getFirst(), _ -> {}).environmentFingerprint(),
+                resources,
+                planner.listener())
+            : Optional.empty();
+    Optional<List<PackageBuildOutcome>> cachedOutcomes =
+        lastBuildCache.flatMap(LastBuildResultCache::restore);
+    if (cachedOutcomes.isPresent()) {
+      return new BuildResult(
+          List.of(
+              new BuildResult.InterpreterResult(
+                  draftPlans.getFirst().python(), cachedOutcomes.get())),
+          inputs);
+    }
+    // Record all further notes and warnings. A later run that reuses this run's result prints them
+    // again.
+    ProgressListener listener =
+        lastBuildCache
+            .<ProgressListener>map(LastBuildResultCache::runCache)
+            .orElse(planner.listener());
+    BuildPlanner recordingPlanner =
+        new BuildPlanner(resources, planner.inputFiles(), planner.systemFactory(), listener);
+    BuildResult result =
+        new BuildResult(
+            buildPlans(
+                draftPlans.stream().map(recordingPlanner::completeDraft).toList(),
+                recordingPlanner),
+            inputs);
+    if (!inputs.isEmpty()
+        && result.outcomes().stream().noneMatch(PackageBuildOutcome.Failed.class::isInstance)) {
+      result.interpreterResults().stream()
+          .flatMap(MissingRuntimeDependencyCheck::warnings)
+          .forEach(listener::warn);
+    }
+    lastBuildCache.ifPresent(cache -> cache.save(result.outcomes()));
+    return result;
+  }
+
+  private List<BuildResult.InterpreterResult> buildPlans(
+      List<BuildPlan> plans, BuildPlanner planner) throws InterruptedException {
+    ProgressListener listener = planner.listener();
+    List<List<LocalProjectSdist>> sdists = new ArrayList<>();
+    for (BuildPlan plan : plans) {
+      // A project gets only one sdist in the output folder, however many Python versions there are.
+      // So if the output includes sdists, build them with the first Python and reuse them for the
+      // others.
+      boolean reuseSdists =
+          !sdists.isEmpty() && plan.request().settings().layout() != OutputFolderLayout.WHEELS;
+      sdists.add(buildSdists(plan, reuseSdists ? sdists.getFirst() : List.of(), listener));
+    }
+    List<BuildResult.InterpreterResult> results = new ArrayList<>();
+    CrossPythonWheelCache reusableWheels = new CrossPythonWheelCache();
+    for (BuildPlan plan : plans) {
+      if (plans.size() > 1) {
+        listener.note("for " + plan.pythonDisplayName() + ":");
+      }
+      SingleTargetBuildPlan target =
+          new SingleTargetBuildPlan(
+              plan,
+              Optional.empty(),
+              new SingleTargetBuildPlan.ToOutput(sdists.get(results.size()), reusableWheels));
+      results.add(
+          new BuildResult.InterpreterResult(
+              plan.python(), build(target, newPlanner(planner.inputFiles(), listener)).outcomes()));
+    }
+    return results;
+  }
+
+  /// Builds an sdist for each local project in the plan. Never uses a remote build server.
+  private List<LocalProjectSdist> buildSdists(
+      BuildPlan plan, List<LocalProjectSdist> existingSdists, ProgressListener listener)
+      throws InterruptedException {
+    List<LocalProjectSdist> sdists = new ArrayList<>();
+    for (LocalProjectBuildPlan project : plan.projects()) {
+      sdists.add(
+          newLocalComponents(plan, listener)
+              .newProjectSdistBuilder()
+              .buildOrReuse(project, existingSdists.stream().skip(sdists.size()).findFirst()));
+    }
+    return sdists;
+  }
+
+  /// Builds each wheel and then rebuilds it to test reproducibility, for `asaman stress` and
+  /// `asaman build --check`. Returns one result per package.
+  ///
+  /// @param writeOutput whether to also write the wheels to the output folder
+  /// @param callbackFactory creates the callback that rebuilds a wheel and compares the builds
+  public <T> List<T> rebuild(
+      BuildRequest request,
+      boolean writeOutput,
+      CachePolicy cachePolicy,
+      BiFunction<
+              VariedConditionsWheelRebuilder, List<RemoteBuildClient>, BuildCompletionCallback<T>>
+          callbackFactory,
+      ProgressListener progress)
+      throws InterruptedException {
+    ProgressListener listener = deduplicateMessages(progress);
+    BuildPlanner planner = newPlanner(request, listener);
+    if (writeOutput) {
+      writeMissingLocks(planner, request);
+    }
+    BuildPlan plan = requireSinglePlan(planner, request);
+    if (!hasWork(plan, "verify", listener)) {
+      return List.of();
+    }
+    throwUsageIf(
+        writeOutput && selectServer(plan).isPresent(),
+        "--check cannot be combined with a build server",
+        "leave it out, or run asaman stress --remote");
+    List<RemoteServerOptions.Server> servers =
+        writeOutput ? List.of() : request.servers().selectRebuildServers(request, plan.system());
+    if (servers.size() < 2) {
+      requireSandbox(request);
+    }
+    try (RemoteBuildConnections connections =
+        RemoteBuildConnections.open(servers, CachePolicy.REFRESH, resources, listener)) {
+      List<LocalProjectSdist> sdists = buildSdists(plan, List.of(), listener);
+      for (WheelDownloadPlan wheel : plan.publishedWheels()) {
+        listener.note(wheel.subject() + " is not built, because of only-binary");
+      }
+      BuildComponentFactory components =
+          new BuildComponentFactory(
+              resources, plan, connections.firstClient().filter(_ -> servers.size() > 1), listener);
+      BuildCompletionCallback<T> callback =
+          callbackFactory.apply(
+              components.newReproducibilityTestRebuilder(sdists, cachePolicy),
+              connections.clients());
+      int jobs = request.settings().jobs();
+      if (!writeOutput) {
+        return components.buildAll(sdists, jobs, callback);
+      }
+      ValidatingWheelWriter wheelWriter = components.newWheelWriter(new CrossPythonWheelCache());
+      List<ValidatingWheelWriter.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
+      List<T> results =
+          new ArrayList<>(
+              components.buildAll(sdists, jobs, wheelWriter.andThen(callback, pendingWheels)));
+      for (PackageBuildOutcome outcome :
+          wheelWriter.finish(pendingWheels, plan.publishedWheels(), jobs)) {
+        if (outcome instanceof PackageBuildOutcome.Failed failure) {
+          results.add(callback.onFailure(failure));
+        }
+      }
+      return results;
+    }
+  }
+
+  /// Rebuilds existing wheels from the inputs recorded in their `*.build.json` files. All wheels in
+  /// the batch must have the same build options and toolchain.
+  ///
+  /// The returned list starts with one result per wheel, in order. After those comes one result for
+  /// each build requirement that could not be built from source.
+  public <T> List<T> rebuild(
+      List<WheelRebuildRequest> batch,
+      Function<VariedConditionsWheelRebuilder, BuildCompletionCallback<T>> callbackFactory,
+      ProgressListener listener)
+      throws InterruptedException {
+    BuildRequest request = batch.getFirst().request();
+    requireSandbox(request);
+    ExpectedBuildInputs expectedInputs = batch.getFirst().expected();
+    BuildPlan plan =
+        newPlanner(request, listener)
+            .planRebuild(
+                request,
+                batch.getFirst().inputs(),
+                batch.stream().map(WheelRebuildRequest::plan).toList(),
+                expectedInputs
+                    .lockedPins()
+                    .filter(_ -> expectedInputs.isLocalProjectWithLock())
+                    .map(PinnedVersionsOrigin.Locked::lock));
+    BuildComponentFactory components = newLocalComponents(plan, listener);
+    return components.buildAll(
+        buildSdists(plan, List.of(), listener),
+        request.settings().jobs(),
+        callbackFactory.apply(
+            components.newReproducibilityTestRebuilder(List.of(), CachePolicy.USE)));
+  }
+
+  /// The result of `asaman lock`: the new build lock, and how it differs from the previous one.
+  public record LockResult(MultiTargetBuildLock lock, BuildLockDiff changes, boolean fileChanged) {}
+
+  /// Implements `asaman lock`: pins the build tools of a requirements file or a project, and writes
+  /// the build lock.
+  public LockResult lock(
+      BuildRequest request, LockUpdateOptions updateOptions, ProgressListener progress)
+      throws InterruptedException {
+    return lock(newPlanner(request, deduplicateMessages(progress)), request, updateOptions);
+  }
+
+  private LockResult lock(
+      BuildPlanner planner, BuildRequest request, LockUpdateOptions updateOptions)
+      throws InterruptedException {
+    ParsedProjectFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
+    List<BuildLock> targets = new ArrayList<>();
+    for (LockfileUpdatePlan plan : planner.planLock(request, updateOptions)) {
+      targets.add(
+          build(SingleTargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
+    }
+    MultiTargetBuildLock lock = new MultiTargetBuildLock(targets);
+    planner.warnAboutUnusedNames(request, updateOptions, lock);
+    return new LockResult(
+        lock,
+        BuildLockDiff.between(previousLock.tryRead(), lock, updateOptions.bundledLibraries()),
+        planner.inputFiles().writeLock(lock, request.packages(), previousLock.file().path()));
+  }
+
+  /// Implements `asaman bundle`: downloads all build inputs of a locked requirements file into one
+  /// archive.
+  ///
+  /// @return the digests of the files in the archive, by name
+  public SortedMap<String, Digest> bundle(
+      BuildRequest request, Path output, ProgressListener progress) throws InterruptedException {
+    ProgressListener listener = deduplicateMessages(progress);
+    BuildPlan plan = requireSinglePlan(newPlanner(request, listener), request);
+    List<PinnedVersionsOrigin.Locked> entries =
+        plan.packages().stream().flatMap(packagePlan -> packagePlan.lockedPins().stream()).toList();
+    List<Release> releases = entries.stream().map(pin -> pin.entry().release()).toList();
+    BuildLock lock =
+        entries.stream()
+            .findFirst()
+            .map(firstEntry -> firstEntry.lock().restrictTo(releases))
+            .orElseThrow(() ->
+                AsamanException.badFile(
+                    request.requirements().getFirst(),
+                    "has no line that applies here and is built from source",
+                    ""));
+    SortedMap<String, Digest> files =
+        newLocalComponents(plan, listener).newBundleDownloader().fetchAll(lock);
+    OfflineBundle.write(output, lock, files, request.settings().epoch(), resources.store());
+    return files;
+  }
+
+  /// Returns the client for the indexes in which this request looks up sdists.
+  public PackageIndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
+    return PackageIndexClients.of(
+            newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)),
+            resources,
+            listener)
+        .sdistIndex();
+  }
+
+  /// The resources needed to rebuild published wheels. Closing the session disconnects from remote
+  /// build servers.
+  ///
+  /// @param inputs the requirements of each dependency file, filtered for the default Python
+  ///   interpreter
+  /// @param rebuilders one rebuilder per Python interpreter, starting with the default interpreter
+  public record RebuildSession(
+      List<InterpreterFilteredRequirements> inputs,
+      List<PublishedWheelRebuilder> rebuilders,
+      PackageIndexClient index,
+      RemoteBuildConnections connections)
+      implements AutoCloseable {
+    /// Returns the default interpreter. If a package publishes several wheels, asaman verifies the
+    /// one that fits this interpreter.
+    public PythonInterpreter python() {
+      return rebuilders.getFirst().interpreter();
+    }
+
+    @Override
+    public void close() {
+      connections.close();
+    }
+  }
+
+  /// Opens a session for rebuilding published wheels. By default, the session builds on this
+  /// machine and may use any installed Python. The request can name a build server or specific
+  /// Pythons instead.
+  public RebuildSession openRebuildSession(
+      BuildRequest request,
+      GroupAndExtraSelection selection,
+      VerificationPythonFinder.Scope pythonScope,
+      ProgressListener listener)
+      throws InterruptedException {
+    warnAboutUnsafeSetup(request, listener);
+    BuildPlanner planner = new BuildPlanner(resources, selection, deduplicateMessages(listener));
+    return openRebuildSession(planner, planner.planVerification(request, pythonScope));
+  }
+
+  /// Prepares to rebuild published wheels.
+  ///
+  /// @param input the parsed lock or requirements file that says which package indexes to use
+  public RebuildSession openRebuildSession(
+      BuildRequest request,
+      InterpreterFilteredRequirements input,
+      VerificationPythonFinder.Scope pythonScope,
+      ProgressListener listener)
+      throws InterruptedException {
+    BuildPlanner planner = newPlanner(request, deduplicateMessages(listener));
+    return openRebuildSession(planner, planner.planVerification(request, input, pythonScope));
+  }
+
+  private RebuildSession openRebuildSession(BuildPlanner planner, List<BuildPlan> plans)
+      throws InterruptedException {
+    BuildPlan firstPlan = plans.getFirst();
+    BuildRequest request = firstPlan.request();
+    ProgressListener listener = planner.listener();
+    RemoteBuildConnections connections =
+        RemoteBuildConnections.open(
+            request.servers().equals(RemoteServerOptions.NONE)
+                ? List.of()
+                : selectServer(firstPlan).stream().toList(),
+            CachePolicy.USE,
+            resources,
+            listener);
+    return new RebuildSession(
+        firstPlan.inputs(),
+        plans.stream()
+            .map(plan ->
+                new BuildComponentFactory(resources, plan, connections.firstClient(), listener)
+                    .newPublishedWheelRebuilder(planner.systemFactory()))
+            .toList(),
+        PackageIndexClients.of(firstPlan, resources, listener).sdistIndex(),
+        connections);
+  }
+
+  /// Wraps a listener so that it receives each distinct note and warning only once.
+  public static ProgressListener deduplicateMessages(ProgressListener listener) {
+    Set<ProgressEvent> seenMessages = ConcurrentHashMap.newKeySet();
+    return event -> {
+      if (!(event instanceof ProgressEvent.Note
+              || event instanceof ProgressEvent.VerboseMessage
+              || event instanceof ProgressEvent.Warning)
+          || seenMessages.add(event)) {
+        listener.onEvent(event);
+      }
+    };
+  }
+
+  /// Warns if other users can replace the cache folder, or if builds run without a sandbox.
+  private void warnAboutUnsafeSetup(BuildRequest request, ProgressListener listener) {
+    // Skip the cache permission warning in CI, where no other users share the machine.
+    if (!cacheChecked.getAndSet(true) && !resources.environment().containsKey("CI")) {
+      resources
+          .store()
+          .unsafeAncestor()
+          .ifPresent(folder ->
+              listener.warn(
+                  "other users can rename folders in "
+                      + folder
+                      + " and so replace the new cache; if you do not trust them, choose another folder with --cache-dir"));
+    }
+    BuildPlanner.warnIfUnsandboxed(request, listener);
+  }
+
+  public BuildPlanner newPlanner(BuildRequest request, ProgressListener listener) {
+    warnAboutUnsafeSetup(request, listener);
+    return new BuildPlanner(resources, request.packages().selection(), listener);
+  }
+
+  /// Creates a planner that reuses already parsed input files.
+  public BuildPlanner newPlanner(ParsedProjectFileCache files, ProgressListener listener) {
+    return new BuildPlanner(
+        resources, files, new TargetSystemFactory(resources, listener), listener);
+  }
+
+  private BuildComponentFactory newLocalComponents(BuildPlan plan, ProgressListener listener) {
+    return new BuildComponentFactory(resources, plan, Optional.empty(), listener);
+  }
+
+  private static Optional<RemoteServerOptions.Server> selectServer(BuildPlan plan) {
+    return plan.request().servers().selectServer(plan.request(), plan.system(), plan.configs());
+  }
+
+  private static boolean hasWork(BuildPlan plan, String verb, ProgressListener listener) {
+    if (plan.isEmpty()) {
+      listener.note("nothing to " + verb + ": no line applies to " + plan.python().binary());
+    }
+    return !plan.isEmpty();
+  }
+
+  private static BuildPlan requireSinglePlan(BuildPlanner planner, BuildRequest request) {
+    List<BuildPlan> plans = planner.planBuild(requireSinglePython(request));
+    PythonBuildTarget firstTarget = plans.getFirst().python().target();
+    throwUsageIf(
+        plans.size() > 1,
+        "the lock has several Pythons or platforms, and this takes one",
+        "name it, as in --python "
+            + firstTarget.python()
+            + (plans.stream()
+                    .allMatch(plan -> plan.python().target().platform() == firstTarget.platform())
+                ? ""
+                : " --platform " + firstTarget.platform()));
+    return plans.getFirst();
+  }
+
+  private static BuildRequest requireSinglePython(BuildRequest request) {
+    throwUsageIf(
+        request.pythons().size() > 1,
+        "--python is given several times, and this takes one",
+        "run it for each of them");
+    return request;
+  }
+
+  private void writeMissingLocks(BuildPlanner planner, BuildRequest request)
+      throws InterruptedException {
+    ProgressListener listener = planner.listener();
+    for (var lock : planner.findMissingLocks(request).entrySet()) {
+      try {
+        LockResult _ = lock(planner, lock.getValue(), LockUpdateOptions.DEFAULT);
+      } catch (AsamanException e) {
+        if (!isPackageFailure(e.problem())) {
+          throw e;
+        }
+        // Locking failed for some packages, so the build lock file was not written. Continue
+        // anyway: the build will report the broken packages and build all the others.
+        listener.warn(
+            lock.getKey() + " is not written, as a package failed; others may build other wheels");
+        continue;
+      }
+      listener.note("wrote " + lock.getKey() + "; commit it, so that others get the same wheels");
+    }
+  }
+
+  private static boolean isPackageFailure(Problem problem) {
+    return problem instanceof Problem.AtLine
+        || (problem instanceof Problem.Multiple group
+            && group.problems().stream().allMatch(WheelBuildService::isPackageFailure));
+  }
+
+  /// Creates a finder that looks up a wheel's expected build inputs in the user's build lock files.
+  /// `asaman verify` checks that the wheel was built with those inputs.
+  public ExpectedBuildInputsFinder newExpectedInputsFinder(
+      BuildRequest request, ProgressListener listener) {
+    return new ExpectedBuildInputsFinder(
+        request,
+        new TargetSystemFactory(resources, listener)
+            .findVerificationPythons(
+                request.withRequirementsAndSettings(List.of(), request.settings()),
+                VerificationPythonFinder.Scope.ALL),
+        resources.environment());
+  }
+
+  public List<PythonInterpreter> installedPythons() {
+    return new TargetSystemFactory(resources, _ -> {}).findInstalledPythons();
+  }
+}

@@ -1,0 +1,87 @@
+package org.asaman.engine.build.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.engine.service.WheelBuildService;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.testing.Needed;
+import org.asaman.testing.SdistBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ParallelBuildRunnerTest {
+  @TempDir Path folder;
+
+  @Test
+  void buildsOtherPackagesAfterUnexpectedException() throws Exception {
+
+    ProgressListener listener =
+        event -> {
+          if (event instanceof ProgressEvent.Waiting waiting && waiting.subject().contains("odd")) {
+            throw new IllegalStateException("a bug");
+          }
+        };
+    List<PackageBuildOutcome> outcomes = build(listener, "odd", "good");
+    assertThat(outcomes.getFirst())
+        .isInstanceOfSatisfying(
+            PackageBuildOutcome.Failed.class,
+            failure ->
+                assertThat(((Problem.AtLine) failure.problem()).problem())
+                    .isInstanceOf(Problem.Bug.class));
+    assertThat(outcomes.getLast()).isInstanceOf(PackageBuildOutcome.Wheel.class);
+  }
+
+  @Test
+  void buildsOtherPackagesAfterOutOfMemoryError() throws Exception {
+
+    ProgressListener listener =
+        event -> {
+          boolean failsWhileReading =
+              event instanceof ProgressEvent.Waiting waiting && waiting.subject().contains("huge");
+          boolean failsWhileChecking =
+              event instanceof ProgressEvent.Phase phaseEvent
+                  && phaseEvent.subject().contains("large")
+                  && phaseEvent.phase().equals("check");
+          if (failsWhileReading || failsWhileChecking) {
+            throw new OutOfMemoryError("as if");
+          }
+        };
+    List<PackageBuildOutcome> outcomes = build(listener, "huge", "large", "good");
+    assertThat(outcomes.subList(0, 2))
+        .allSatisfy(outcome ->
+            assertThat(outcome)
+                .isInstanceOfSatisfying(
+                    PackageBuildOutcome.Failed.class,
+                    failure ->
+                        assertThat(ProblemFormatter.oneLine(failure.problem()))
+                            .contains("too large")));
+    assertThat(outcomes.getLast()).isInstanceOf(PackageBuildOutcome.Wheel.class);
+  }
+
+  private List<PackageBuildOutcome> build(ProgressListener listener, String... names)
+      throws Exception {
+    List<String> lines = new ArrayList<>(List.of("--no-index"));
+    for (String name : names) {
+      Path sdist = new SdistBuilder(name, "1.0").write(folder);
+      lines.add(sdist + " --hash=sha256:" + Digest.of(Files.readAllBytes(sdist)).hash());
+    }
+    try (WheelBuildService service =
+        new WheelBuildService(folder.resolve("store"), "asaman", Needed.uv(), System.getenv())) {
+      return service
+          .run(
+              BuildRequest.of(
+                  Files.write(folder.resolve("r.txt"), lines), folder.resolve("wheels")),
+              listener)
+          .outcomes();
+    }
+  }
+}
