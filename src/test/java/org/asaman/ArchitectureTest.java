@@ -124,7 +124,7 @@ class ArchitectureTest {
                     access
                         .getName()
                         .matches(
-                            "(is|says|select|open)?[hH]ermetic(Toolchains?|Specs|Systems?)?|isHost")))
+                            "(is|says|select|open|with)?[hH]ermetic(Toolchains?|Specs|Systems?)?|isHost")))
         .check(CLASSES);
   }
 
@@ -377,7 +377,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("java.util.logging..", "org.slf4j..", "org.apache.logging..")
-        .because("what happens is an Event, and what is wrong is a Problem")
+        .because("what happens is a ProgressEvent, and what is wrong is a Problem")
         .check(CLASSES);
   }
 

@@ -37,7 +37,7 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "InstallText|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|Legacy\\w*|Program",
+              "InstallText|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|Program",
               ""),
           entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
