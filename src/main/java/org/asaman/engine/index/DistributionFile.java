@@ -147,7 +147,7 @@ public record DistributionFile(
   /// Returns true if the requirement allows this file.
   ///
   /// A requirement from a lock file such as `uv.lock` lists the allowed files by name. Any other
-  /// requirement allows this file unless their hashes are known to differ.
+  /// requirement is matched by hash, using [#mayHaveAnyHash].
   public boolean isPermittedBy(RequirementLine requirement) {
     return requirement.files().isEmpty()
         ? mayHaveAnyHash(requirement.hashes())

@@ -21,7 +21,7 @@ record IndexPageVersionFilter(Set<String> releaseNumbers) {
   private static final Pattern UNAMBIGUOUS_FILENAME =
       Pattern.compile(
           // Match the project name first. In an sdist it may contain hyphens: foo-bar-1.0.tar.gz.
-          // Reject a name such as "foo-v1", because "v1" could also be read as the version.
+          // Do not match "foo-v1", because "v1" could also be read as the version.
           "[\\w.]++(?:-(?![vV]\\d|.*\\.whl)[a-zA-Z][\\w.]*+){0,8}"
               + "-((?:0|[1-9]\\d*+)(?:\\.(?:0|[1-9]\\d*+)){0,8})(?:(?:a|b|rc|\\.dev|\\.post)\\d++)?"
               + "(?:-[\\w.]++-\\w++-[\\w.]+\\.whl|\\.tar\\.gz|\\.zip|(?:-py|\\.win)[\\w.-]+\\.(?:egg|exe))");

@@ -82,9 +82,8 @@ public final class LockedDistributionVerifier {
   /// Throws if the package index does not list a pinned wheel or sdist.
   ///
   /// If the pin has a download URL, two cases give a warning instead:
-  /// - The index is down. This is still an error in strict mode, which `asaman verify` uses.
-  /// - The index lacks the whole release, but the URL is on the same server as the project's other
-  ///   files.
+  /// - The index is down, and the pin file is not `strict`.
+  /// - The index lacks the whole release, but the URL passes [#requireSameOriginAsIndex].
   ///
   /// Skips files in an offline bundle, because `asaman bundle` has already checked them.
   public void requireListed(Pin pin) {

@@ -93,8 +93,8 @@ public final class WheelhouseClient {
 
   /// Creates a client that loads its network settings on first use.
   ///
-  /// @param baseUrl the URL of the wheelhouse. If it has a query string such as `?token=...`, the
-  ///   client appends that string to every file URL below `baseUrl`
+  /// @param baseUrl the URL of the wheelhouse. A query string such as `?token=...` is also added to
+  ///   requests for the files under this URL
   /// @param networkSettings supplies the user's credentials, proxy, certificates, timeout and
   ///   retries
   public WheelhouseClient(

@@ -55,9 +55,8 @@ public record BuildLockStalenessReport(
   public enum Reason {
     /// The build lock is missing or cannot be read.
     UNREADABLE,
-    /// The user has changed an option since the build lock file was written. The options are the
-    /// Python versions, platforms, dependency groups, extras, and the revision of asaman's build
-    /// rules.
+    /// The selected Python versions, platforms, groups, extras or revision of asaman's build rules
+    /// have changed since the build lock file was written.
     LOCK_OPTIONS,
     PYTHON,
     TOOLCHAIN,

@@ -67,7 +67,7 @@ public record BuildPlan(
     return system.python();
   }
 
-  /// Returns the patch versions of this plan's Python that the user's settings allow. For example,
+  /// Returns the patch versions of this plan's Python that the user's settings select. For example,
   /// the list for Python 3.13 contains:
   /// - `3.13.99`, a placeholder for the newest 3.13 release, which a new build lock file would pin
   /// - each version such as `3.13.2` that the `python` setting names

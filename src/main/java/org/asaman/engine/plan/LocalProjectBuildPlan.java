@@ -40,8 +40,8 @@ public record LocalProjectBuildPlan(
         BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
   }
 
-  /// Returns the pip or uv settings saved in the project's build lock file. If there is no such
-  /// file, returns the user's current settings.
+  /// Returns the pip or uv settings saved in the project's build lock file. If `lock` is empty,
+  /// returns the user's current settings.
   public InstallerBuildSettings installerSettings() {
     return lock.map(buildLock -> buildLock.projectEntry().installer())
         .orElseGet(this::currentInstallerSettings);

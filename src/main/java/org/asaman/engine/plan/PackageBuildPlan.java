@@ -65,7 +65,7 @@ public record PackageBuildPlan(
         : lockedPins().flatMap(lockedPins -> lockedPins.lock().toolchain());
   }
 
-  /// Returns the pip or uv settings for this package. If a build lock file lists the package, the
+  /// Returns the pip or uv settings for this package. If the build uses a build lock file, the
   /// settings come from that file. Otherwise they are the user's current settings.
   public InstallerBuildSettings installerSettings(ProjectName name) {
     return switch (pins) {

@@ -120,11 +120,10 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
         && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
   }
 
-  /// Returns one set of supported wheel tags for each possible target system of the build lock
-  /// file.
+  /// Returns the supported wheel tags of each system that `lock` may have been created for.
   ///
-  /// A file created with `--hermetic` names its exact target system, so there is only one set.
-  /// Other files do not record the OS version, so there is one set per glibc or macOS version.
+  /// With `--hermetic`, `lock` names the exact system, so there is one set of tags. Otherwise the
+  /// OS version is unknown, so there is one set per glibc or macOS version.
   private Stream<SupportedWheelTags> candidateTagSets(Supplier<List<PythonInterpreter>> pythons) {
     LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {

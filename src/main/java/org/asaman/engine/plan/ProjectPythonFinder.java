@@ -54,8 +54,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .orElse(BuildRequest.DEFAULT_PYTHON);
   }
 
-  /// Chooses the candidate that has the project's requested Python version. Falls back to the
-  /// version of the active virtual environment. Returns empty if there is no version to look for.
+  /// Chooses the candidate that has the project's requested Python version. If the project requests
+  /// none, falls back to the version of the active virtual environment. Returns empty if neither
+  /// gives a version.
   ///
   /// @param onHost true if the candidates are installed on this machine, false if they are in a
   ///   container image. The fallback applies only on this machine

@@ -64,8 +64,10 @@ public sealed interface TargetSystem
                 () -> SystemToolchain.detect(resources.environment(), resources.fileCache())));
   }
 
-  /// Returns a target system that builds with the compilers in the given conda-forge packages. If
-  /// those packages also include Python, builds use nothing from the host or container image.
+  /// Returns a target system that uses a pinned conda-forge toolchain.
+  ///
+  /// A `--hermetic` toolchain has its own Python and root file system, so it replaces this system
+  /// entirely. Any other toolchain only adds its compilers to this system.
   default TargetSystem withToolchain(
       PinnedToolchain packages,
       CondaToolchainProvider conda,

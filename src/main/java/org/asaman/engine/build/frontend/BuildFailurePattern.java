@@ -18,8 +18,8 @@ import org.asaman.formats.resource.ClasspathResources;
 /// because some tools wrap their messages.
 ///
 /// @param kind the type of error, such as `header` for a missing C header
-/// @param argument the text from which the user's hint is created, such as the name of the missing
-///   header. `$1` in this text is replaced by the regex's first capture group
+/// @param argument a detail for the hint, such as the header's name. It may contain `$1`, the
+///   regex's first capture group
 record BuildFailurePattern(String kind, Pattern regex, String argument) {
   static final List<BuildFailurePattern> ALL =
       ClasspathResources.lines("engine/frontend/log-causes.tsv")

@@ -108,8 +108,8 @@ public final class PinnedBuildToolValidator {
     }
   }
 
-  /// Throws if a build requirement or constraint is switched on or off merely by the Python patch
-  /// version that asaman's lock file pins.
+  /// Throws if the Python patch version in asaman's lock file changes which build requirements or
+  /// constraints apply.
   ///
   /// Suppose that the user asks for Python 3.12, and a requirement has the marker
   /// `python_full_version >= "3.12.4"`. Without this check, an attacker could disable that

@@ -54,8 +54,8 @@ public record ValidatingWheelWriter(
     Supplier<Set<WheelTag>> supportedTags,
     ProgressListener listener)
     implements BuildCompletionCallback<ValidatingWheelWriter.PendingOutcome> {
-  /// A build result that may still need a test of whether its wheel can be imported. [#finish] runs
-  /// that test, so call it after the wheel's runtime dependencies are built.
+  /// A build result whose wheel may still need an import test. [#finish] runs that test, so call it
+  /// after the wheel's runtime dependencies are built.
   public interface PendingOutcome {
     PackageBuildOutcome finish() throws InterruptedException;
   }

@@ -36,8 +36,7 @@ record BuildTaskGraph(
   /// Creates a graph with tasks for the requested packages and, recursively, for their build
   /// requirements.
   ///
-  /// The build requirements are read from build lock files, so every package must be listed in such
-  /// a file.
+  /// Every package must have an entry in a build lock file, which lists its build requirements.
   static BuildTaskGraph withBuildRequirements(List<PackageBuildPlan> requestedPlans) {
     List<PackageBuildPlan> plans = new ArrayList<>(requestedPlans);
     List<Set<Integer>> prerequisites = new ArrayList<>();

@@ -101,8 +101,7 @@ public sealed interface PackageBuildOutcome {
   ///
   /// @param project the package name; empty if unknown, for example if the requirement is just a
   ///   URL or path
-  /// @param load the result of loading (importing) the wheel as a test; present if that test caused
-  ///   the failure
+  /// @param load the result of the import test, if that test caused the failure
   record Failed(
       String subject,
       Optional<ProjectName> project,

@@ -183,7 +183,7 @@ public final class BuildToolSelector {
   /// Returns a provider that installs exactly the build tools in `pins`. The pins are trusted, so
   /// the provider does not check them against the package index.
   ///
-  /// @param recipeFile a trusted file of build instructions. The pins come from this file
+  /// @param recipeFile the trusted file of build instructions that pins these tools
   public BuildRequirementProvider.Locked fromTrustedRecipe(
       Path recipeFile, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     return fromRecipe(
@@ -196,7 +196,7 @@ public final class BuildToolSelector {
   /// Returns a provider that installs exactly the build tools in `pins`. The pins are untrusted, so
   /// the provider accepts only wheels that the package index lists.
   ///
-  /// @param recipe a third party's file of build instructions. The pins come from this file
+  /// @param recipe the third-party build instructions that pin these tools
   public BuildRequirementProvider.Locked fromUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     PinnedBuildInputsFile pinFile =

@@ -174,10 +174,10 @@ public record WheelBuilder(
         repairedForm.filter(_ -> system.rules().bundlesExtraFiles()).orElse(canonicalForm));
   }
 
-  /// Throws if a wheel's platform tag or compiled code does not match the target platform.
+  /// Throws if a cross-built wheel has a tag or native code for the wrong platform.
   ///
-  /// @param canonicalForm the result of canonicalizing the wheel. Only its list of binaries that
-  ///   came prebuilt in the sdist is used
+  /// @param canonicalForm lists the binaries that came prebuilt in the sdist. The check is less
+  ///   strict for those, because some sdists ship binaries for several architectures
   private void requireTargetPlatform(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
@@ -206,8 +206,8 @@ public record WheelBuilder(
       SourcePackage source,
       BuildFrontend.Attempt attempt,
       CachingWheelCanonicalizer.CanonicalForm canonicalForm) {
-    // -march=native needs no warning if the target CPU is fixed. asaman configures its own GCC and
-    //   Rust compilers to target the same CPU on every machine. It does not do that for Clang.
+    // -march=native needs no warning if the target CPU is fixed. asaman configures its pinned GCC
+    // and Rust compilers to target the same CPU on every machine. It does not do that for Clang.
     boolean hasFixedTargetCpu =
         system.rules().configuresCompilers()
             && source.pins().packages().stream()

@@ -60,9 +60,8 @@ public final class BuildEnvironmentFactory {
     return new PreparedEnvironment(directoryDigest, environment, wheels);
   }
 
-  /// Creates a virtual environment with these wheels ahead of the build, but only if the
-  /// environment is new. "New" means that the cache has no file list for it. Whether its files
-  /// exist on disk is not checked.
+  /// Writes a virtual environment with these wheels to disk ahead of the build. Does nothing if the
+  /// environment's file list is already cached, even if its files are not on disk.
   public void materializeIfNew(String packageLabel, List<BuildToolWheel> wheels) {
     if (store.findDigest(cacheKey(wheels)).isEmpty()) {
       var _ = materialize(packageLabel, prepare(packageLabel, wheels).environment(), wheels);

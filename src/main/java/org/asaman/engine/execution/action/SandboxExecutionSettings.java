@@ -33,9 +33,8 @@ public record SandboxExecutionSettings(SortedMap<String, String> overrides) {
   /// to check that the kernel version does not affect the wheel.
   public static final String KERNEL = "kernel";
 
-  /// The name of a property for testing that a wheel does not depend on the process that launches
-  /// the sandbox. If the property is set, the sandbox is launched with an unusual umask, working
-  /// directory and environment.
+  /// If this property is set, the sandbox is launched with an unusual umask, working directory and
+  /// environment. This is used to check that the calling process does not affect the wheel.
   public static final String CALLER = "caller";
 
   /// The name of a property that forces a rebuild. Giving it a new value changes the build's cache

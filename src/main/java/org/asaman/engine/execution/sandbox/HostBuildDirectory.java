@@ -53,8 +53,8 @@ import org.asaman.formats.project.DirectoryLister;
 ///
 /// @param requestedPath the Unix path that the build asks for, such as
 ///   `/tmp/pip-wheel-build/demo-1.0`
-/// @param folder the directory's actual path. Windows uses `%TEMP%` instead of `C:\tmp`, which
-///   anyone can write to
+/// @param folder the directory's actual path. On Windows it is under `%TEMP%`, because anyone can
+///   write to `C:\tmp`
 record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore, FileChannel lock)
     implements AutoCloseable {
   /// Lets other users traverse the parent of the build directories. If asaman runs as root, each

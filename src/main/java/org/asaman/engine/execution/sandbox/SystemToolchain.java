@@ -89,8 +89,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               PACKAGE_LIST_COMMANDS.stream())
           .toList();
 
-  /// Maps a command to the label that precedes its output in the fingerprint, as in `libc:
-  /// VERSION`. The default label is the program's name, as in `cc: VERSION`.
+  /// Maps a command to the label of its output in the fingerprint, as in `libc: VERSION`. The
+  /// default label is the program's name, as in `cc: VERSION`.
   private static final Map<List<String>, String> FINGERPRINT_LABELS =
       Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 

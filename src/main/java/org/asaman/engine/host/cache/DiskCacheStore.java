@@ -422,9 +422,9 @@ public final class DiskCacheStore implements AutoCloseable {
 
   /// Allows the cache entries used so far to be evicted.
   ///
-  /// A `CacheStore` normally protects every entry that it uses until [#close]. A long-running
-  /// server must therefore call this method, or it could never free space. Entries that another
-  /// open `CacheStore` uses stay protected.
+  /// An instance normally protects every entry that it uses until [#close]. A long-running server
+  /// must therefore call this method, or it could never free space. Entries that another open
+  /// instance uses stay protected.
   public void releaseUsedEntries() {
     // If this fails, the entries just stay in the cache for longer, so ignore errors.
     ExceptionTranslator.runQuietly(tempDirectory::resetStartTime);

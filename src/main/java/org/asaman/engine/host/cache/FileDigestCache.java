@@ -34,9 +34,8 @@ public final class FileDigestCache {
 
   private record Entry(long mtime, long ctime, Digest digest) {}
 
-  /// Opens the digest cache with the given name. Digests are stored by inode. If several folders
-  /// have hard links to the same files, use one cache name for all of them, so that each file is
-  /// hashed only once.
+  /// Opens the digest cache with the given name. Use the same name for folders that share
+  /// hard-linked files, so that each file is hashed only once.
   public FileDigestCache(DiskCacheStore store, String name) {
     this.store = store;
     this.key = Digest.ofLines("file digests 1", name);

@@ -17,7 +17,7 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
   /// Runs `step`, and returns either its value or its error. Catches only [AsamanException] and
   /// [OutOfMemoryError]. Bugs and interrupts propagate, because they must stop the caller too.
   ///
-  /// @param subject the name to show if the step fails, such as `numpy 2.0`
+  /// @param subject the name to report to the listener if the step fails, such as `numpy 2.0`
   public static <T> ValueOrProblem<T> capture(
       String subject, ProgressListener listener, Step<T> step) throws InterruptedException {
     try {

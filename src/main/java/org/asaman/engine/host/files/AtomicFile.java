@@ -128,9 +128,9 @@ public final class AtomicFile {
                 tempFolder.newByteChannel(tempName, Set.of(CREATE_NEW, WRITE)))) {
           writer.writeTo(out);
         }
-        // Run chmod and chown only if other users cannot access the temporary folder. Otherwise an
-        // attacker could swap the temporary file for a link to another file. On a file system
-        // without permissions, this check is always false.
+        // Run chmod and chown only if the temporary folder is private to the current user.
+        // Otherwise an attacker could swap the temporary file for a link to another file. On a file
+        // system without permissions, no folder counts as private.
         if (FilePermissions.isPrivateFolder(
             tempFolder.getFileAttributeView(PosixFileAttributeView.class).readAttributes())) {
           attributeSetter.apply(attributeView(folder, name), attributeView(tempFolder, tempName));

@@ -27,9 +27,8 @@ public interface ProgramRunner {
   /// Runs a program on the host or in a container, and waits for it to exit. Containers ignore the
   /// working directory set in `process`.
   ///
-  /// Each writable mount must be a temporary folder from `CacheStore.createTempFolder`. A container
-  /// works on a copy of the folder. Afterwards, the original is deleted and the copy is moved into
-  /// its place.
+  /// A container works on a copy of each writable mount, and that copy then replaces the original
+  /// folder. Writable mounts must therefore come from `DiskCacheStore.createTempFolder`.
   default ChildProcess.ProcessResult run(ChildProcess process, List<Mount> mounts)
       throws IOException, TimeoutException {
     return process.run();

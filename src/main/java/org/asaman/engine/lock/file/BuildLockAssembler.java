@@ -17,13 +17,11 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Assembles the content of a build lock file ([BuildLock]) from packages and their pinned build
-/// requirements.
+/// Assembles a [BuildLock] from packages and their pinned build requirements.
 public final class BuildLockAssembler {
   private BuildLockAssembler() {}
 
-  /// Creates the content of a build lock file for the given packages. Leaves out build requirements
-  /// that no package uses.
+  /// Creates a [BuildLock] for the given packages, leaving out unused build requirements.
   ///
   /// @param seeds the build tools that may be downloaded as wheels to break a dependency cycle
   ///   (`--seed`)

@@ -19,7 +19,8 @@ import org.asaman.formats.requirements.RequirementLine;
 ///
 /// @param onlyBinary the packages to download as wheels instead of building them, in addition to
 ///   those in the project's `only-binary` setting
-/// @param createdBy the command that creates the build lock file: `asaman lock` or `asaman sync`
+/// @param createdBy the command (`asaman lock` or `asaman sync`) that writes `*.build.toml`. That
+///   is asaman's own lock file, which pins the build tools for the chosen packages
 public record DependencySelectionOptions(
     GroupAndExtraSelection selection,
     Set<OnlyBinaryOptionValue> onlyBinary,

@@ -19,7 +19,8 @@ import org.asaman.formats.toml.TomlTableReader;
 /// The build-related configuration of a project's installer, such as uv or pip.
 ///
 /// @param globalSettings the settings that apply to all packages
-/// @param projectCutoffs the `exclude-newer` cutoff dates that are set in the project's own files
+/// @param projectCutoffs the `exclude-newer` dates from the project's `uv.toml` or `[tool.uv]`
+///   table. Dates from environment variables and user or system settings are left out
 /// @param requirements the project's dependencies
 /// @param nonIndexSources the git, URL or path sources of packages. These packages must never be
 ///   fetched from an index
@@ -77,7 +78,7 @@ public record PackageManagerBuildConfig(
             && !config.forPackage(tool.name(), tool.version()).patches().isEmpty());
   }
 
-  /// Returns these pip and uv settings as one string, for use in cache keys.
+  /// Returns a string for cache keys that changes whenever a pip or uv build setting changes.
   public String fingerprint() {
     return List.of(globalSettings, settingsByPackage, nonIndexSources, warnings).toString();
   }

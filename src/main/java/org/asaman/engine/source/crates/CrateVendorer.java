@@ -161,10 +161,10 @@ public record CrateVendorer(
 
   /// Finds a `.crate` file in the cache by its checksum.
   ///
-  /// A checksum from asaman's lock file or a `.build.json` file is untrusted: an attacker could
-  /// replace it with the checksum of an unrelated cached file. For an untrusted checksum, the
-  /// cached file is accepted only if Cargo downloaded it under this crate's name and version.
-  /// Offline builds skip this check.
+  /// For a package without a `Cargo.lock`, the checksum may come from asaman's lock file or a
+  /// `.build.json` file. An attacker could edit it to pass off any cached file as this crate. So in
+  /// that case, Cargo must have downloaded the file under this crate's name and version. Offline
+  /// builds skip this check, because they cannot download crates.
   private Optional<Digest> findCachedCrate(Request request, RegistryCrate crate) {
     return store
         .findBySha256(crate.sha256())

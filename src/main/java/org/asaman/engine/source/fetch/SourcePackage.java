@@ -29,8 +29,7 @@ import org.asaman.formats.requirements.Version;
 /// An sdist or project folder that is ready to build, with its metadata and settings.
 ///
 /// @param tree the digest of the unpacked source, including the user's patches and extra files
-/// @param config this package's options, from asaman's settings and from the package's line in the
-///   requirements file
+/// @param config this package's options, from asaman's settings and from its requirement line
 /// @param lockedUploadTime the sdist's upload time according to a lock file such as `uv.lock`
 /// @param pins the pinned compilers, libraries and other inputs for a `--hermetic` build
 /// @param installer the settings of the user's installer (uv or pip) for this package

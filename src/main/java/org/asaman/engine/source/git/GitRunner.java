@@ -52,8 +52,8 @@ public record GitRunner(
   /// Limits git's concurrent subprocesses. A normal fetch uses about five.
   private static final int MAX_PROCESSES = 24;
 
-  /// The git subcommands that asaman may run. Git's clean and smudge filters can execute arbitrary
-  /// programs. With their default options, these subcommands do not run those filters.
+  /// The git subcommands that asaman may run. With their default options, none of them runs git's
+  /// clean or smudge filters, which can execute arbitrary programs.
   private static final Set<String> ALLOWED_COMMANDS =
       Set.of(
           "cat-file",

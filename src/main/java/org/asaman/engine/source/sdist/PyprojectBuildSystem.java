@@ -41,8 +41,8 @@ public record PyprojectBuildSystem(
   private static final long MAX_FILE_BYTES = 1L << 20;
   private static final String ALLOWED_KEYS = "requires build-backend backend-path";
 
-  /// Copies the lists, and throws if one is null. A list can be null in cached JSON from another
-  /// asaman version.
+  /// Copies the lists, and throws if one is null. Cached JSON from another asaman version may lack
+  /// a list. The exception makes `JsonCache` treat that entry as a cache miss.
   public PyprojectBuildSystem {
     requires = List.copyOf(requires);
     backendPath = List.copyOf(backendPath);

@@ -61,8 +61,8 @@ final class CondaFileLocator {
   /// Creates the file `target` with the given content. If an unpacked conda package has an
   /// identical file, hard-links that file where possible.
   ///
-  /// Otherwise copies the content from the content-addressed cache. With a hard link, a write to
-  /// `target` would corrupt that cache.
+  /// If no package has the file, copies the blob from the cache. Blobs are not hard-linked, because
+  /// a write to `target` would then corrupt them.
   void materialize(Digest content, Path target, boolean executable) throws IOException {
     if (locations.containsKey(content)) {
       DiskCacheStore.linkOrCopy(locate(content), target, executable);

@@ -14,8 +14,8 @@ public record CondaSolverResult(
     List<HeldBackPackage> heldBack) {
   /// A library for which the solver could not pick the newest version.
   ///
-  /// @param requiredBy the conda package that requires an older version; empty if the Python
-  ///   package being built requires the older version
+  /// @param requiredBy the conda package that requires an older version; empty if the build
+  ///   requires it directly, for example through the `libraries` setting
   /// @param requirement the constraint that rules out the newest version, such as `libxml2 <2.14`;
   ///   empty if no single constraint is to blame
   /// @param isAfterCutoff true if the newest version was published after a cutoff date, such as the

@@ -86,9 +86,8 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if asaman does two extra things when it repairs a wheel with auditwheel:
-  /// - It copies license files into the wheel.
-  /// - It applies the user's `include` and `system-libraries` settings.
+  /// Returns true if the auditwheel step copies license files into the wheel, and applies the
+  /// user's `include` and `system-libraries` settings.
   public boolean bundlesExtraFiles() {
     return this != FIRST;
   }
@@ -106,9 +105,9 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if asaman's lock file may pin a library that asaman normally replaces with
-  /// another. For example, if a project asks for `jpeg`, revision 1 accepts `jpeg`, but later
-  /// revisions require `libjpeg-turbo`.
+  /// Returns true if the build lock file may pin a library that asaman normally replaces. For
+  /// example, if a project asks for `jpeg`, revision 1 accepts `jpeg`, but later revisions require
+  /// `libjpeg-turbo`.
   public boolean allowsUnmappedLibraries() {
     return this == FIRST;
   }

@@ -25,10 +25,9 @@ public record PackagePins(
 
   public static final PackagePins NONE = new PackagePins(List.of(), List.of());
 
-  /// Sorts `packages` and `switches`. A switch is an environment variable that enables extension
-  /// modules, such as `WITH_CYTHON`.
+  /// Sorts `packages` and `switches`.
   ///
-  /// @throws IllegalArgumentException if `switches` contains any other kind of variable
+  /// @throws IllegalArgumentException if a name in `switches` does not match [#SWITCH_REGEX]
   public PackagePins {
     packages = packages.stream().sorted(Comparator.comparing(CondaPackage::path)).toList();
     switches = switches.stream().map(PackagePins::requireValidSwitch).sorted().toList();

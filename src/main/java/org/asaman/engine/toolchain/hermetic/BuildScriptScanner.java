@@ -19,8 +19,8 @@ record BuildScriptScanner(String text) {
   private static final String NAME_REGEX = "([A-Za-z][\\w.+-]{0,60}+)";
   private static final String QUOTED_NAME_REGEX = "['\"]" + NAME_REGEX + "(?:['\"]| ?[<>=])";
 
-  /// For an unknown library `foo`, asaman normally guesses that the conda package is `libfoo` or
-  /// `foo`. This pattern matches the libraries for which it makes no guess.
+  /// Matches the libraries for which asaman never guesses a conda package name, such as `libfoo`
+  /// for the library `foo`.
   ///
   /// Most of them are part of libc, a compiler or a non-Linux system. Others, such as CUDA, are
   /// very large downloads.

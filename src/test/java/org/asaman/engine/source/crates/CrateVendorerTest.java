@@ -139,10 +139,11 @@ class CrateVendorerTest {
   /// A path dependency must not point into Cargo's download cache, because asaman has not checked
   /// the `Cargo.toml` files there for unsafe settings.
   ///
-  /// Project `a` downloads a malicious crate. One of the crate's folders is read-only, so that
-  /// cleaning the cache might fail to delete it. Project `b` then declares a path dependency on
-  /// that folder. The `../link` case uses a symlink to make the path appear to stay inside the
-  /// source tree.
+  /// The package has two Cargo projects, `a` and `b`. Fetching `a` unpacks a malicious crate into
+  /// that cache. asaman must delete the crate before it fetches `b`, which has a path dependency on
+  /// a folder of the crate. That folder is read-only, to make it harder to delete.
+  ///
+  /// In the `../link` case, a symlink makes the path appear to stay inside the source tree.
   @ParameterizedTest
   @ValueSource(strings = {"locked = { path = 'CRATE' }", "inner = { path = '../link' }"})
   void rejectsPathDependencyPointingIntoCargoCache(String dependency) throws Exception {
