@@ -226,12 +226,7 @@ public record Witnesses(
       Question asked,
       Votes.File statement)
       throws AttestationRejectedException {
-    rejectUnless(builder.isTrustedAt(said.time()), AttestationRejectionReason.NOT_VALID_THEN);
-    rejectUnless(
-        said.source().orElse(asked.source()).equals(asked.source()),
-        AttestationRejectionReason.SOURCE);
-    String file = said.published().map(Provenance.Published::file).orElse(said.file());
-    rejectUnless(file.equals(asked.wheel().fileName()), AttestationRejectionReason.OTHER_FILE);
+    requireTrustedAndRelevant(builder, said, asked);
     Result result = Result.MATCH;
     String what = "";
     boolean noted = false;
@@ -269,17 +264,7 @@ public record Witnesses(
       String path = statement.path().replace(InTotoStatement.SUFFIX, EvidenceFolder.WHEEL);
       other = Optional.of(new Votes.File(path, said.sha256()));
     } else if (asked.expected().isPresent()) {
-      ExpectedBuildInputs expected = asked.expected().get();
-      rejectUnless(
-          BuildRecord.parseInputs(said.parameters())
-              .filter(inputs ->
-                  expected.findMismatches(inputs).isEmpty()
-                      && expected.findOverriddenSettings(inputs).isEmpty())
-              .isPresent(),
-          AttestationRejectionReason.SETTINGS);
-      rejectUnless(
-          said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(),
-          AttestationRejectionReason.RECORD_ALONE);
+      requireExpectedInputs(said, asked.expected().get());
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(
@@ -290,5 +275,30 @@ public record Witnesses(
         other,
         causes,
         false);
+  }
+
+  private static void requireTrustedAndRelevant(
+      TrustedBuildersConfig.TrustedBuilder builder, Provenance said, Question asked)
+      throws AttestationRejectedException {
+    rejectUnless(builder.isTrustedAt(said.time()), AttestationRejectionReason.NOT_VALID_THEN);
+    rejectUnless(
+        said.source().orElse(asked.source()).equals(asked.source()),
+        AttestationRejectionReason.SOURCE);
+    String file = said.published().map(Provenance.Published::file).orElse(said.file());
+    rejectUnless(file.equals(asked.wheel().fileName()), AttestationRejectionReason.OTHER_FILE);
+  }
+
+  private static void requireExpectedInputs(Provenance said, ExpectedBuildInputs expected)
+      throws AttestationRejectedException {
+    rejectUnless(
+        BuildRecord.parseInputs(said.parameters())
+            .filter(inputs ->
+                expected.findMismatches(inputs).isEmpty()
+                    && expected.findOverriddenSettings(inputs).isEmpty())
+            .isPresent(),
+        AttestationRejectionReason.SETTINGS);
+    rejectUnless(
+        said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(),
+        AttestationRejectionReason.RECORD_ALONE);
   }
 }

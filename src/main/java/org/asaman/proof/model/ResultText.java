@@ -82,26 +82,9 @@ public final class ResultText {
 
   private static String byRule(Finding member) {
     return switch (member.rule()) {
-      case ADDED_FILE ->
-          MACHINE_CODE.matcher(member.member()).matches() && !member.differences().isEmpty()
-              ? "is compiled, and a rebuild lacks it: the publisher may have used a switch"
-              : member
-                      .fact()
-                      .filter(Fact.SourceFile.class::isInstance)
-                      .map(own ->
-                          "is not among the files that the source installs, though the source has "
-                              + own.text())
-                      .orElse("is not in the source distribution")
-                  + (FileRole.of(member.member()) == FileRole.STARTUP
-                      ? ", and runs whenever Python starts"
-                      : "");
+      case ADDED_FILE -> addedFile(member);
       case CHANGED_FILE -> change(member, "the source");
-      case MACHINE_CODE ->
-          member
-              .fact()
-              .map(Fact::text)
-              .map(what -> what + ", and the rebuilt file does not")
-              .orElse("contains different machine code");
+      case MACHINE_CODE -> changedMachineCode(member);
       case OTHER_COMPILER -> machineCode(member.differences());
       case EQUIVALENT_CODE -> "has other bytes than the rebuilt file";
       case BUNDLED_LIBRARY ->
@@ -140,12 +123,7 @@ public final class ResultText {
               : "is missing, but a build has this empty folder";
       case SHARED_DESTINATION -> "is installed at the same path as another file" + detail(member);
       case BROKEN_SDIST -> "gives no usable wheel, though its commit does" + detail(member);
-      case NOT_BUILT_FROM_COMMIT ->
-          !member.expected()
-              ? "gets installed, but a build of the commit lacks it"
-              : member.published()
-                  ? change(member, "a build of the commit")
-                  : "is missing, but a build of the commit installs it";
+      case NOT_BUILT_FROM_COMMIT -> notBuiltFromCommit(member);
       case OTHER_RECIPE -> "is not as pip or uv would build it from the source" + detail(member);
       case FOREIGN_RECORD ->
           "is malformed, or lists files of others, which uninstalling would delete";
@@ -183,24 +161,59 @@ public final class ResultText {
       case INSTALLED_PYTHON -> "is not the environment's base Python";
       case INSTALLED_BYTECODE ->
           "is not the bytecode of " + member.fact().map(Fact::text).orElse("its module");
-      case OTHER_BUILDER ->
-          member.differences().stream()
-              .map(Difference::place)
-              .distinct()
-              .limit(3)
-              .collect(
-                  Collectors.joining(
-                      ", ",
-                      "is different for " + member.fact().map(Fact::text).orElse("") + " (",
-                      ")"));
+      case OTHER_BUILDER -> otherBuilder(member);
       case UNNAMED -> member.fact().map(Fact::text).orElse("");
       case RECORD -> "lists different hashes";
-      case ARCHIVE ->
-          member.differences().stream()
-              .map(Difference::place)
-              .distinct()
-              .collect(Collectors.joining(", ", "differs in ", ""));
+      case ARCHIVE -> archive(member);
     };
+  }
+
+  private static String addedFile(Finding member) {
+    return MACHINE_CODE.matcher(member.member()).matches() && !member.differences().isEmpty()
+        ? "is compiled, and a rebuild lacks it: the publisher may have used a switch"
+        : member
+                .fact()
+                .filter(Fact.SourceFile.class::isInstance)
+                .map(own ->
+                    "is not among the files that the source installs, though the source has "
+                        + own.text())
+                .orElse("is not in the source distribution")
+            + (FileRole.of(member.member()) == FileRole.STARTUP
+                ? ", and runs whenever Python starts"
+                : "");
+  }
+
+  private static String changedMachineCode(Finding member) {
+    return member
+        .fact()
+        .map(Fact::text)
+        .map(what -> what + ", and the rebuilt file does not")
+        .orElse("contains different machine code");
+  }
+
+  private static String notBuiltFromCommit(Finding member) {
+    return !member.expected()
+        ? "gets installed, but a build of the commit lacks it"
+        : member.published()
+            ? change(member, "a build of the commit")
+            : "is missing, but a build of the commit installs it";
+  }
+
+  private static String otherBuilder(Finding member) {
+    return member.differences().stream()
+        .map(Difference::place)
+        .distinct()
+        .limit(3)
+        .collect(
+            Collectors.joining(
+                ", ", "is different for " + member.fact().map(Fact::text).orElse("") + " (", ")"));
+  }
+
+  private static String archive(Finding member) {
+    return member.differences().stream()
+        .map(Difference::place)
+        .distinct()
+        .collect(Collectors.joining(", ", "differs in ", ""));
   }
 
   private static String change(Finding file, String other) {

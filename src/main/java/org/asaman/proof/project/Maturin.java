@@ -49,13 +49,7 @@ final class Maturin implements Backend {
             .or(() -> old.optionalString("python-source"))
             .map(packed)
             .orElse(inSrc ? "src" : "");
-    String module =
-        settings
-            .optionalString("module-name")
-            .or(() -> old.optionalString("name"))
-            .or(() -> cargo.tableAt("lib").optionalString("name"))
-            .orElse(build.name())
-            .replace('-', '_');
+    String module = moduleName(build, settings, old, cargo);
     String top = FilePaths.topName(module);
     String source = FilePaths.join(root, top);
     boolean mixed =
@@ -65,6 +59,40 @@ final class Maturin implements Backend {
     if (mixed) {
       packages.add(top);
     }
+    installPackages(folder, plan, root, packages);
+    installIncludes(folder, plan, root, settings);
+    build.copy(settings.optionalString("data").orElse(module + ".data"), ".data", _ -> true);
+    String extension = module.contains(".") ? module.replace('.', '/') : top + "/" + top;
+    plan.compiled.modules.add(extension);
+    plan.own(FilePaths.folder(extension), FilePaths.join(root, FilePaths.folder(extension)));
+    if (!mixed) {
+      addGeneratedPackage(build, extension, manifest);
+    }
+    IgnoreRules excluded = IgnoreRules.of(patterns(settings, "exclude", "wheel"), folder);
+    plan.remove((installed, from) ->
+        excluded.matches(installed)
+            || excluded.matches(from)
+            || !(own.test(from) || from.endsWith(".pyi")));
+    plan.unpacked = IgnoreRules.of(patterns(settings, "exclude", "sdist"), folder)::matches;
+    String crate = FilePaths.folder(manifest);
+    addPrograms(folder, plan, cargo, crate);
+    build.code().add(crate + "build.rs");
+    allowGeneratedBindings(plan, settings);
+    return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
+  }
+
+  private static String moduleName(
+      Build build, TomlTableReader settings, TomlTableReader old, TomlTableReader cargo) {
+    return settings
+        .optionalString("module-name")
+        .or(() -> old.optionalString("name"))
+        .or(() -> cargo.tableAt("lib").optionalString("name"))
+        .orElse(build.name())
+        .replace('-', '_');
+  }
+
+  private static void installPackages(
+      ProjectFolder folder, Plan plan, String root, List<String> packages) {
     Map<String, IgnoreRules> ignores = new HashMap<>();
     for (String path :
         packages.stream().flatMap(name -> folder.files(root + "/" + name).stream()).toList()) {
@@ -79,6 +107,10 @@ final class Maturin implements Backend {
             doubtful ? Plan.Need.OPTIONAL : Plan.Need.ALWAYS);
       }
     }
+  }
+
+  private static void installIncludes(
+      ProjectFolder folder, Plan plan, String root, TomlTableReader settings) {
     patterns(settings, "include", "wheel")
         .flatMap(pattern ->
             (folder.globFiles(pattern, true).isEmpty()
@@ -97,29 +129,26 @@ final class Maturin implements Backend {
                   : Plan.Need.OPTIONAL);
           plan.install(path, path, Plan.Need.OPTIONAL);
         });
-    build.copy(settings.optionalString("data").orElse(module + ".data"), ".data", _ -> true);
-    String extension = module.contains(".") ? module.replace('.', '/') : top + "/" + top;
+  }
+
+  /// Adds the package that maturin writes around the extension of a pure Rust project.
+  private static void addGeneratedPackage(Build build, String extension, String manifest) {
+    ProjectFolder folder = build.folder();
+    Plan plan = build.plan();
     String name = FilePaths.name(extension);
-    plan.compiled.modules.add(extension);
-    plan.own(FilePaths.folder(extension), FilePaths.join(root, FilePaths.folder(extension)));
-    if (!mixed) {
-      plan.written.put(
-          FilePaths.folder(extension) + "__init__.py",
-          "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
-              .replace("@", name));
-      // An sdist moves `pyproject.toml` out of a workspace's crate, and leaves the stub there.
-      build.copy(
-          folder.has(name + ".pyi") ? name + ".pyi" : FilePaths.folder(manifest) + name + ".pyi",
-          FilePaths.folder(extension) + "__init__.pyi",
-          _ -> true);
-    }
-    IgnoreRules excluded = IgnoreRules.of(patterns(settings, "exclude", "wheel"), folder);
-    plan.remove((installed, from) ->
-        excluded.matches(installed)
-            || excluded.matches(from)
-            || !(own.test(from) || from.endsWith(".pyi")));
-    plan.unpacked = IgnoreRules.of(patterns(settings, "exclude", "sdist"), folder)::matches;
-    String crate = FilePaths.folder(manifest);
+    plan.written.put(
+        FilePaths.folder(extension) + "__init__.py",
+        "from .@ import *\n\n__doc__ = @.__doc__\nif hasattr(@, \"__all__\"):\n    __all__ = @.__all__"
+            .replace("@", name));
+    // An sdist moves `pyproject.toml` out of a workspace's crate, and leaves the stub there.
+    build.copy(
+        folder.has(name + ".pyi") ? name + ".pyi" : FilePaths.folder(manifest) + name + ".pyi",
+        FilePaths.folder(extension) + "__init__.pyi",
+        _ -> true);
+  }
+
+  private static void addPrograms(
+      ProjectFolder folder, Plan plan, TomlTableReader cargo, String crate) {
     cargo
         .tables("bin")
         .forEach(program -> program.optionalString("name").ifPresent(plan.compiled.programs::add));
@@ -131,8 +160,10 @@ final class Maturin implements Backend {
     folder
         .children(crate + "src/bin")
         .forEach(path -> plan.compiled.programs.add(FilePaths.topName(FilePaths.name(path))));
-    build.code().add(crate + "build.rs");
-    // These generate their Python, and name their library, while they build.
+  }
+
+  /// cffi and uniffi generate their Python, and name their library, while they build.
+  private static void allowGeneratedBindings(Plan plan, TomlTableReader settings) {
     if (settings
         .optionalString("bindings")
         .filter(kind -> kind.matches("cffi|uniffi"))
@@ -140,8 +171,6 @@ final class Maturin implements Backend {
       plan.open();
       plan.compiled.unnamed = true;
     }
-
-    return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
   }
 
   private static boolean isIgnored(

@@ -60,7 +60,28 @@ final class Pdm implements Backend {
         .forEach(path -> plan.install(ProjectFolder.inside(root, path), path, Plan.Need.OPTIONAL));
     collect(folder, includes, excludes, WEIGHT.reversed())
         .forEach(path -> plan.install(ProjectFolder.inside(root, path), path));
-    TomlTableReader data = settings.tableAt("wheel-data");
+    installWheelData(folder, plan, settings.tableAt("wheel-data"));
+    pdm.tableAt("version")
+        .optionalString("write_to")
+        .ifPresent(path -> plan.versionFiles.add(FilePaths.join(root, path)));
+    build.code().add(settings.optionalString("custom-hook").orElse("pdm_build.py"));
+    if (settings.isTrue("run-setuptools")) {
+      build.code().add("setup.py");
+    }
+    Metadata metadata = Metadata.of(build.pyproject(), Metadata.UNKNOWN);
+    if (build.code().files().isEmpty()
+        && !settings.isTrue("run-setuptools")
+        && build.tools().stream()
+            .allMatch(tool -> tool.matches("pdm-(backend|pep517)|wheel|setuptools"))) {
+      return metadata;
+    }
+    plan.open();
+    plan.compiled.assumeFromSources(folder);
+    // A hook may change even static metadata.
+    return metadata.plus(Declared.unknown(), Declared.of(List.of()));
+  }
+
+  private static void installWheelData(ProjectFolder folder, Plan plan, TomlTableReader data) {
     for (String scheme : data.keys()) {
       data.mapStringsAndTables(
               scheme,
@@ -80,24 +101,6 @@ final class Pdm implements Backend {
                                   : ProjectFolder.inside(entry.getLast(), path)),
                           path)));
     }
-    pdm.tableAt("version")
-        .optionalString("write_to")
-        .ifPresent(path -> plan.versionFiles.add(FilePaths.join(root, path)));
-    build.code().add(settings.optionalString("custom-hook").orElse("pdm_build.py"));
-    if (settings.isTrue("run-setuptools")) {
-      build.code().add("setup.py");
-    }
-    Metadata metadata = Metadata.of(build.pyproject(), Metadata.UNKNOWN);
-    if (build.code().files().isEmpty()
-        && !settings.isTrue("run-setuptools")
-        && build.tools().stream()
-            .allMatch(tool -> tool.matches("pdm-(backend|pep517)|wheel|setuptools"))) {
-      return metadata;
-    }
-    plan.open();
-    plan.compiled.assumeFromSources(folder);
-    // A hook may change even static metadata.
-    return metadata.plus(Declared.unknown(), Declared.of(List.of()));
   }
 
   /// @param order by which the greatest of the includes that name a path counts

@@ -19,6 +19,46 @@ final class Poetry implements Backend {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
     TomlTableReader poetry = build.pyproject().tableAt("tool.poetry");
+    Map<String, List<String>> included = includedFiles(build, poetry);
+    Set<String> excluded =
+        poetry.strings("exclude").stream()
+            .flatMap(pattern -> files(folder, pattern))
+            .collect(Collectors.toSet());
+    Set<String> wheelOnly = new HashSet<>();
+    installPackages(build, poetry, excluded, wheelOnly);
+    // An included file of a package keeps its place there, even if a pattern excludes it.
+    plan.widen(folder, path -> included.containsKey(path) && excluded.contains(path));
+    Set<String> placed =
+        plan.files().values().stream().map(Plan.Entry::source).collect(Collectors.toSet());
+    included.forEach((path, formats) -> {
+      if (!placed.contains(path)) {
+        // Before version 2, a pattern without a format also applied to the wheel in some cases.
+        plan.install(path, path, formats.isEmpty() ? Plan.Need.OPTIONAL : Plan.Need.ALWAYS);
+        if (!formats.contains("sdist")) {
+          wheelOnly.add(path);
+        }
+      }
+    });
+    plan.unpacked = wheelOnly::contains;
+    installScripts(folder, plan, poetry.tableAt("scripts"));
+    (poetry.isString("build")
+            ? poetry.optionalString("build")
+            : poetry.tableAt("build").optionalString("script"))
+        .ifPresent(script -> {
+          build.code().add(script);
+          plan.open();
+          plan.compiled.assumeFromSources(folder);
+          FromPython.byCode(build);
+        });
+    Metadata metadata = PoetryMetadata.read(build.pyproject());
+    return build.module().equals("poetry_dynamic_versioning")
+        ? metadata.withoutVersion()
+        : metadata;
+  }
+
+  /// Maps each file that `include` may put in the wheel to the formats that its pattern names.
+  private static Map<String, List<String>> includedFiles(Build build, TomlTableReader poetry) {
+    ProjectFolder folder = build.folder();
     Map<String, List<String>> included = new TreeMap<>();
     poetry
         .mapStringsAndTables(
@@ -31,11 +71,16 @@ final class Poetry implements Backend {
                 || entry.getValue().contains("wheel"))
         .forEach(entry ->
             files(folder, entry.getKey()).forEach(path -> included.put(path, entry.getValue())));
-    Set<String> excluded =
-        poetry.strings("exclude").stream()
-            .flatMap(pattern -> files(folder, pattern))
-            .collect(Collectors.toSet());
-    Set<String> wheelOnly = new HashSet<>();
+    return included;
+  }
+
+  /// Installs the listed packages, or else the module that is named after the project.
+  ///
+  /// @param wheelOnly receives the files that the sdist leaves out
+  private static void installPackages(
+      Build build, TomlTableReader poetry, Set<String> excluded, Set<String> wheelOnly) {
+    ProjectFolder folder = build.folder();
+    Plan plan = build.plan();
     List<TomlTableReader> packages =
         poetry.tables("packages").stream().filter(entry -> isFor("wheel", entry)).toList();
     for (TomlTableReader entry : packages) {
@@ -60,21 +105,9 @@ final class Poetry implements Backend {
                   FilePaths.name(path),
                   file -> !excluded.contains(file) && !Build.isBytecode(file)));
     }
-    // An included file of a package keeps its place there, even if a pattern excludes it.
-    plan.widen(folder, path -> included.containsKey(path) && excluded.contains(path));
-    Set<String> placed =
-        plan.files().values().stream().map(Plan.Entry::source).collect(Collectors.toSet());
-    included.forEach((path, formats) -> {
-      if (!placed.contains(path)) {
-        // Before version 2, a pattern without a format also applied to the wheel in some cases.
-        plan.install(path, path, formats.isEmpty() ? Plan.Need.OPTIONAL : Plan.Need.ALWAYS);
-        if (!formats.contains("sdist")) {
-          wheelOnly.add(path);
-        }
-      }
-    });
-    plan.unpacked = wheelOnly::contains;
-    TomlTableReader scripts = poetry.tableAt("scripts");
+  }
+
+  private static void installScripts(ProjectFolder folder, Plan plan, TomlTableReader scripts) {
     scripts.keys().stream()
         .filter(scripts::isTable)
         .map(scripts::table)
@@ -82,19 +115,6 @@ final class Poetry implements Backend {
         .map(script -> FilePaths.normal(script.string("reference")))
         .filter(folder::has)
         .forEach(path -> plan.install(".data/scripts/" + FilePaths.name(path), path));
-    (poetry.isString("build")
-            ? poetry.optionalString("build")
-            : poetry.tableAt("build").optionalString("script"))
-        .ifPresent(script -> {
-          build.code().add(script);
-          plan.open();
-          plan.compiled.assumeFromSources(folder);
-          FromPython.byCode(build);
-        });
-    Metadata metadata = PoetryMetadata.read(build.pyproject());
-    return build.module().equals("poetry_dynamic_versioning")
-        ? metadata.withoutVersion()
-        : metadata;
   }
 
   /// Version 1 needs a name in its own table, and ignores `[project]`.

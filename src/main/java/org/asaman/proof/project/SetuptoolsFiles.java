@@ -68,43 +68,56 @@ final class SetuptoolsFiles {
           .findFirst()
           .ifPresent(root -> folders.put("", root));
     }
-    each(
-        names,
-        (name, need) -> {
-          if (packages.put(FilePaths.asFolder(source(name)), name) == null && need != Need.ALWAYS) {
-            doubtful.add(name);
-          }
-          // setuptools leaves out the script only if it is run directly.
-          folder
-              .globFiles(source(name) + "/*.py", false)
-              .forEach(path -> add(name, path, path.equals("setup.py") ? Need.OPTIONAL : need));
-        });
-    each(
-        modules,
-        (name, need) -> {
-          String path = name.replace('.', '/');
-          String owner = FilePaths.normal(FilePaths.folder(path));
-          Stream.of(FilePaths.name(path), owner.isEmpty() ? "" : "__init__")
-              .map(file -> FilePaths.join(source(owner), file + ".py"))
-              .filter(folder::has)
-              .forEach(file -> add(owner, file, need));
-        });
+    each(names, this::installPackage);
+    each(modules, this::installModule);
     Set<String> declared = new HashSet<>(packageData());
     if (names.open() || (modules.open() && plan.files().isEmpty())) {
-      if (folders.containsKey("")) {
-        UsualLayout.install(build, List.of(FilePaths.normal(folders.get(""))));
-      } else {
-        UsualLayout.install(build);
-      }
-      folders.forEach((name, path) -> {
-        if (!name.isEmpty()) {
-          UsualLayout.install(build, path, name.replace('.', '/'), false);
-        }
-      });
+      installUsualLayout();
     }
     plan.files().values().forEach(entry -> declared.add(entry.source()));
     manifestData(declared);
     scriptsAndData();
+    declareNamespaces();
+    if (plan.isOpen()) {
+      plan.widen(folder, path -> FilePaths.module(path).isEmpty() || isData(path));
+    }
+    Supplier<Set<String>> packed = new Lazy<>(() -> new Manifest(folder).applyTo(folder.files("")));
+    plan.unpacked = path -> !packed.get().contains(path);
+  }
+
+  private void installPackage(String name, Need need) {
+    if (packages.put(FilePaths.asFolder(source(name)), name) == null && need != Need.ALWAYS) {
+      doubtful.add(name);
+    }
+    // setuptools leaves out the script only if it is run directly.
+    folder
+        .globFiles(source(name) + "/*.py", false)
+        .forEach(path -> add(name, path, path.equals("setup.py") ? Need.OPTIONAL : need));
+  }
+
+  private void installModule(String name, Need need) {
+    String path = name.replace('.', '/');
+    String owner = FilePaths.normal(FilePaths.folder(path));
+    Stream.of(FilePaths.name(path), owner.isEmpty() ? "" : "__init__")
+        .map(file -> FilePaths.join(source(owner), file + ".py"))
+        .filter(folder::has)
+        .forEach(file -> add(owner, file, need));
+  }
+
+  private void installUsualLayout() {
+    if (folders.containsKey("")) {
+      UsualLayout.install(build, List.of(FilePaths.normal(folders.get(""))));
+    } else {
+      UsualLayout.install(build);
+    }
+    folders.forEach((name, path) -> {
+      if (!name.isEmpty()) {
+        UsualLayout.install(build, path, name.replace('.', '/'), false);
+      }
+    });
+  }
+
+  private void declareNamespaces() {
     exact(values.strings(options.get("namespace_packages")))
         .possible()
         .forEach(plan.namespaces::add);
@@ -113,11 +126,6 @@ final class SetuptoolsFiles {
         installed.endsWith("/__init__.py")
             && plan.namespaces.contains(
                 FilePaths.module(installed).orElseThrow().replace('/', '.')));
-    if (plan.isOpen()) {
-      plan.widen(folder, path -> FilePaths.module(path).isEmpty() || isData(path));
-    }
-    Supplier<Set<String>> packed = new Lazy<>(() -> new Manifest(folder).applyTo(folder.files("")));
-    plan.unpacked = path -> !packed.get().contains(path);
   }
 
   /// A module in a folder that is no package can only be installed as data.

@@ -80,6 +80,20 @@ record FinalComparison(
                       judged.members(),
                       pythons.of(recipe.pythonMinor()).orElseThrow()));
     }
+    addClosingRemarks(wheel, result, judged, remarks);
+    boolean edited = !state.published && result.judged().result() == Result.MATCH;
+    return state.result(
+        WheelOutcome.ofRebuild(
+            state.original.release(),
+            judged.archive(),
+            judged.members(),
+            edited ? List.of(Cause.EDITED) : judged.causes(),
+            remarks),
+        Optional.of(new Rebuild(recipe, judged, result.leftOut())));
+  }
+
+  private void addClosingRemarks(
+      HostedWheel wheel, Rebuild result, Judged judged, List<String> remarks) {
     wheel
         .refusal()
         .map(problem -> "contradicts itself: " + ProblemFormatter.oneLine(problem))
@@ -97,15 +111,6 @@ record FinalComparison(
       remarks.add(all - others + " of " + all + " files are identical");
     }
     state.buildDate.filter(_ -> state.published).flatMap(BuildDate::remark).ifPresent(remarks::add);
-    boolean edited = !state.published && result.judged().result() == Result.MATCH;
-    return state.result(
-        WheelOutcome.ofRebuild(
-            state.original.release(),
-            judged.archive(),
-            judged.members(),
-            edited ? List.of(Cause.EDITED) : judged.causes(),
-            remarks),
-        Optional.of(new Rebuild(recipe, judged, result.leftOut())));
   }
 
   /// The tags of a wheel are its uploader's choice. So the name that the source gives its wheel

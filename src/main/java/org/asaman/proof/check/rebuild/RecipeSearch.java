@@ -94,22 +94,7 @@ record RecipeSearch(
     // add no tool.
     Optional<BuildLock> lock =
         hints.readProjectLock().map(all -> HermeticRelease.target(all, wheel.name()));
-    BuildDate date =
-        BuildDate.of(
-            pythons
-                .any()
-                .requestedCutoff()
-                .or(() ->
-                    lock.filter(found ->
-                            canonicalTime.isPresent() || found.hermeticToolchain().isPresent())
-                        .flatMap(found -> found.projectEntry().cutoff())
-                        .map(ExcludeNewerCutoff::instant))
-                .or(() -> canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
-                .or(() -> state.uploaded)
-                .or(state::lockedTime),
-            wheel.facts(),
-            sdist,
-            task.listing());
+    BuildDate date = buildDate(wheel, sdist, lock, canonicalTime);
     state.buildDate = Optional.of(date);
     // The pins count whatever form the wheel has, as its uploader chooses that.
     List<HermeticBuild> hermetic =
@@ -126,16 +111,7 @@ record RecipeSearch(
       return nearest(hermetic, task.source().with(limits), date.moment());
     }
 
-    Optional<String> requiresPython = sdist.requiresPython();
-    pythons.requireFor(wheel.name());
-    List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
-    if (likeliest.isEmpty()) {
-      throw new AsamanException(
-          new Problem.UnresolvedBuildRequirements(
-              task.source().subject(),
-              List.of("it needs Python " + requiresPython.orElse("")),
-              "pass its path with --python"));
-    }
+    List<String> likeliest = likeliestPythons(wheel, sdist, date);
     Guesses guesses =
         new Guesses(
             wheel.name(),
@@ -157,9 +133,57 @@ record RecipeSearch(
     if (shared.isPresent()) {
       return shared.get();
     }
-    Rebuild found;
+    Rebuild found = nearestWithCompilerFallback(wheel, guesses, likeliest);
+    if (machineCode) {
+      found = withPublishersCython(found);
+    }
+    siblings.built.add(found);
+    return found;
+  }
+
+  private BuildDate buildDate(
+      HostedWheel wheel,
+      DistributionFile sdist,
+      Optional<BuildLock> lock,
+      Optional<Long> canonicalTime) {
+    return BuildDate.of(
+        pythons
+            .any()
+            .requestedCutoff()
+            .or(() ->
+                lock.filter(
+                        found -> canonicalTime.isPresent() || found.hermeticToolchain().isPresent())
+                    .flatMap(found -> found.projectEntry().cutoff())
+                    .map(ExcludeNewerCutoff::instant))
+            .or(() -> canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
+            .or(() -> state.uploaded)
+            .or(state::lockedTime),
+        wheel.facts(),
+        sdist,
+        task.listing());
+  }
+
+  /// Returns the Python versions to try, and fails if none fits.
+  private List<String> likeliestPythons(HostedWheel wheel, DistributionFile sdist, BuildDate date) {
+    Optional<String> requiresPython = sdist.requiresPython();
+    pythons.requireFor(wheel.name());
+    List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
+    if (likeliest.isEmpty()) {
+      throw new AsamanException(
+          new Problem.UnresolvedBuildRequirements(
+              task.source().subject(),
+              List.of("it needs Python " + requiresPython.orElse("")),
+              "pass its path with --python"));
+    }
+    return likeliest;
+  }
+
+  /// Tries the guesses. If the build fails and machine code is to be proven, starts again with the
+  /// publisher's compiler.
+  private Rebuild nearestWithCompilerFallback(
+      HostedWheel wheel, Guesses guesses, List<String> likeliest) throws InterruptedException {
     try {
-      found = nearest(guesses, Optional.empty());
+      return nearest(guesses, Optional.empty());
     } catch (AsamanException e) {
       // This machine may have no compiler, or one that is too old.
       if (!machineCode
@@ -173,16 +197,10 @@ record RecipeSearch(
       ToolchainSpec spec =
           publisher.toolchains(channel::listVersions).stream().findFirst().orElseThrow(() -> e);
       state.tries = 0;
-      found =
-          nearest(
-              guesses,
-              Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst()).getFirst()));
+      return nearest(
+          guesses,
+          Optional.of(publisher.with(channel.resolve(spec), likeliest.getFirst()).getFirst()));
     }
-    if (machineCode) {
-      found = withPublishersCython(found);
-    }
-    siblings.built.add(found);
-    return found;
   }
 
   /// Tries the builds that the source's own pins allow, until one gives the wheel.

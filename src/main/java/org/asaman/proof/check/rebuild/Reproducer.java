@@ -87,19 +87,7 @@ public record Reproducer(
     if (mostTries == 0) {
       return state.notCompared(Cause.NOT_REBUILT, false, List.of());
     }
-    ProjectName project = original.release().name();
-    SourcePackage source =
-        commit.orElseGet(() ->
-            pythons
-                .any()
-                .fetchSdist(
-                    new SdistFetchRequest.BuildTool(
-                        new Release(
-                            project,
-                            files.sdist().version(project).orElse(original.release().version())),
-                        List.of(),
-                        ProjectConfig.NONE,
-                        Optional.of(files.sdist()))));
+    SourcePackage source = commit.orElseGet(() -> fetchSdist(original, files));
     SdistFileListing listing =
         siblings.listings.computeIfAbsent(
             source.sdist().digest(),
@@ -108,21 +96,23 @@ public record Reproducer(
     List<SdistTree> opened = new ArrayList<>();
     Path folder = store.createTempFolder("hosted");
     try {
-      Optional<HostedWheel> hosted =
-          files
-              .wheel()
-              .map(wheel ->
-                  HostedWheel.of(
-                      hostedWheels.fetch(original.release().name(), wheel),
-                      WheelName.parse(wheel.filename()),
-                      folder.resolve("hosted"),
-                      store));
+      Optional<HostedWheel> hosted = fetchHostedWheel(original, files, folder);
       state.asked =
           original instanceof Original.OnDisk(Path path, WheelName name, _)
               ? Optional.of(
                   HostedWheel.of(store.putFile(path), name, folder.resolve("given"), store))
               : hosted;
       HostedWheel model = hosted.or(() -> state.asked).orElseThrow();
+      Lazy<Project> project =
+          new Lazy<>(() -> {
+            opened.add(openSdist(source));
+            return Project.read(
+                commit.isPresent()
+                    ? MappedTree.below(
+                        opened.getLast(), FilePaths.asFolder(source.config().directory()))
+                    : opened.getLast(),
+                original.release());
+          });
       RebuildTask task =
           new RebuildTask(
               files,
@@ -131,23 +121,7 @@ public record Reproducer(
               new CrateChoice(
                   source.cargo(),
                   pythons.any().requestedCutoff().or(() -> state.uploaded).or(state::lockedTime)),
-              new Judge(
-                  store,
-                  model,
-                  sdist,
-                  new Lazy<>(() -> {
-                    opened.add(
-                        SdistTree.read(
-                            source.sdist().fileName(),
-                            store.verifiedPath(source.sdist().digest()),
-                            store));
-                    return Project.read(
-                        commit.isPresent()
-                            ? MappedTree.below(
-                                opened.getLast(), FilePaths.asFolder(source.config().directory()))
-                            : opened.getLast(),
-                        original.release());
-                  })));
+              new Judge(store, model, sdist, project));
       RecipeSearch search =
           new RecipeSearch(
               task, state, siblings, unexplained, pythons, mostTries, machineCode, listener);
@@ -156,21 +130,58 @@ public record Reproducer(
       VerificationResult found =
           new FinalComparison(task, state, pythons, machineCode, listener)
               .of(hosted, state.asked.orElseThrow(), result);
-      boolean unproven =
-          state.published
-              && found.result() == Result.DIFFERS
-              && !result.judged().differsWithAnyTools();
-      return state.olderPython.isPresent() && unproven
-          ? state.notCompared(
-              Cause.OLD_PYTHON,
-              false,
-              List.of(
-                  "needs build tools that fail on a Python as new as yours; "
-                      + RebuildState.howToGet(state.olderPython.get())))
-          : found;
+      return accountForOlderPython(state, result, found);
     } finally {
       opened.forEach(SdistTree::close);
       store.deleteTempFolder(folder);
     }
+  }
+
+  private SourcePackage fetchSdist(Original original, HostedWheels.Files files) {
+    ProjectName project = original.release().name();
+    return pythons
+        .any()
+        .fetchSdist(
+            new SdistFetchRequest.BuildTool(
+                new Release(
+                    project, files.sdist().version(project).orElse(original.release().version())),
+                List.of(),
+                ProjectConfig.NONE,
+                Optional.of(files.sdist())));
+  }
+
+  private Optional<HostedWheel> fetchHostedWheel(
+      Original original, HostedWheels.Files files, Path folder) {
+    return files
+        .wheel()
+        .map(wheel ->
+            HostedWheel.of(
+                hostedWheels.fetch(original.release().name(), wheel),
+                WheelName.parse(wheel.filename()),
+                folder.resolve("hosted"),
+                store));
+  }
+
+  private SdistTree openSdist(SourcePackage source) {
+    return SdistTree.read(
+        source.sdist().fileName(), store.verifiedPath(source.sdist().digest()), store);
+  }
+
+  /// Reports the wheel as not compared if its build tools need an older Python, and other tools may
+  /// have caused the difference.
+  private static VerificationResult accountForOlderPython(
+      RebuildState state, Rebuild result, VerificationResult found) {
+    boolean unproven =
+        state.published
+            && found.result() == Result.DIFFERS
+            && !result.judged().differsWithAnyTools();
+    return state.olderPython.isPresent() && unproven
+        ? state.notCompared(
+            Cause.OLD_PYTHON,
+            false,
+            List.of(
+                "needs build tools that fail on a Python as new as yours; "
+                    + RebuildState.howToGet(state.olderPython.get())))
+        : found;
   }
 }

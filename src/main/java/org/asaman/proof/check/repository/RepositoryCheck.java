@@ -197,33 +197,13 @@ public final class RepositoryCheck {
     boolean lacksProject = false;
     try (CachedGitClone copy = git.open(claim.remote())) {
       GitRefs refs = copy.refs();
-      CommitSearch search =
-          new CommitSearch(
-              copy,
-              refs,
-              new ReleaseTags(subject.release()),
-              new Overlap(
-                  copy,
-                  subject.release(),
-                  subject.files(),
-                  refs.branches().stream()
-                      .map(GitRefs.Ref::commit)
-                      .findFirst()
-                      .orElse("0".repeat(40))),
-              subject.uploaded());
+      CommitSearch search = commitSearch(copy, refs, subject);
       Optional<Candidate> tagged = search.tagged();
       new SeenTag(git.store(), claim.remote(), subject.release())
           .check(refs, tagged)
           .ifPresent(obstacles::add);
       // A workflow may build another commit than the one that started it.
-      Optional<Compared> named =
-          compare(
-              subject,
-              search,
-              claim
-                  .commit()
-                  .filter(id -> tagged.filter(one -> one.commit().id().equals(id)).isEmpty())
-                  .flatMap(search::attested));
+      Optional<Compared> named = compareAttested(claim, subject, search, tagged);
       found = named.filter(Compared::fits);
       if (found.isEmpty()) {
         found = choose(subject, search, tagged);
@@ -249,24 +229,7 @@ public final class RepositoryCheck {
                 chosen.tag(),
                 chosen.branch().map(GitRefs.Ref::name),
                 search.folder(chosen));
-        boolean attested = claim.commit().equals(source.commit());
-        claim
-            .commit()
-            .ifPresent(id ->
-                notes.add(
-                    attested
-                        ? "the attestation names this commit; asaman does not check its signature"
-                        : "the attestation names "
-                            + id
-                            + ", which is on no branch or does not explain the release"));
-        if (chosen.tag().isEmpty() && found.get().fits()) {
-          notes.add(
-              tagged
-                      .flatMap(Candidate::tag)
-                      .map("the tag %s is another commit"::formatted)
-                      .orElse("the release has no tag")
-                  + (attested ? "" : "; the commit was found by content"));
-        }
+        notes.addAll(commitNotes(claim, source, found.get(), tagged));
         obstacles.addAll(0, found.get().files().obstacles());
         notes.addAll(found.get().files().notes());
       }
@@ -283,17 +246,71 @@ public final class RepositoryCheck {
       obstacles.add(
           new Obstacle(reason(claim.remote(), e.problem()), ProblemFormatter.oneLine(e.problem())));
     }
+    return new Followed(outcome(source, found, obstacles, notes), lacksProject);
+  }
+
+  private static CommitSearch commitSearch(CachedGitClone copy, GitRefs refs, Subject subject) {
+    return new CommitSearch(
+        copy,
+        refs,
+        new ReleaseTags(subject.release()),
+        new Overlap(
+            copy,
+            subject.release(),
+            subject.files(),
+            refs.branches().stream().map(GitRefs.Ref::commit).findFirst().orElse("0".repeat(40))),
+        subject.uploaded());
+  }
+
+  /// Compares with the commit that the attestation names, unless that is the tagged commit.
+  private static Optional<Compared> compareAttested(
+      Claim claim, Subject subject, CommitSearch search, Optional<Candidate> tagged)
+      throws InterruptedException {
+    return compare(
+        subject,
+        search,
+        claim
+            .commit()
+            .filter(id -> tagged.filter(one -> one.commit().id().equals(id)).isEmpty())
+            .flatMap(search::attested));
+  }
+
+  /// Says how the chosen commit relates to the attestation and to the release's tag.
+  private static List<String> commitNotes(
+      Claim claim, Source source, Compared chosen, Optional<Candidate> tagged) {
+    List<String> notes = new ArrayList<>();
+    boolean attested = claim.commit().equals(source.commit());
+    claim
+        .commit()
+        .ifPresent(id ->
+            notes.add(
+                attested
+                    ? "the attestation names this commit; asaman does not check its signature"
+                    : "the attestation names "
+                        + id
+                        + ", which is on no branch or does not explain the release"));
+    if (chosen.candidate().tag().isEmpty() && chosen.fits()) {
+      notes.add(
+          tagged
+                  .flatMap(Candidate::tag)
+                  .map("the tag %s is another commit"::formatted)
+                  .orElse("the release has no tag")
+              + (attested ? "" : "; the commit was found by content"));
+    }
+    return notes;
+  }
+
+  private static RepositoryOutcome outcome(
+      Source source, Optional<Compared> found, List<Obstacle> obstacles, List<String> notes) {
     Optional<SourceComparison.Outcome> files = found.map(Compared::files);
-    return new Followed(
-        new RepositoryOutcome(
-            Optional.of(source),
-            List.copyOf(obstacles),
-            files.stream()
-                .flatMap(one -> Stream.concat(one.findings().stream(), one.unchecked().stream()))
-                .toList(),
-            List.copyOf(notes),
-            Optional.empty()),
-        lacksProject);
+    return new RepositoryOutcome(
+        Optional.of(source),
+        List.copyOf(obstacles),
+        files.stream()
+            .flatMap(one -> Stream.concat(one.findings().stream(), one.unchecked().stream()))
+            .toList(),
+        List.copyOf(notes),
+        Optional.empty());
   }
 
   /// Compares with two more commits at most, since a comparison may need a build.
