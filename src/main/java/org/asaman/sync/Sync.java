@@ -3,26 +3,22 @@ package org.asaman.sync;
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FolderLock;
-import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.SyncBuilder;
+import org.asaman.sync.install.EnvironmentReport;
 import org.asaman.sync.install.InstallStep;
 import org.asaman.sync.install.InstallTarget;
 import org.asaman.sync.install.ProjectEnvironment;
@@ -58,8 +54,8 @@ public record Sync(
     boolean quiet,
     Function<ProjectLayout, SyncRequest> requests,
     List<String> command) {
-  /// Runs every step of a sync: read, plan, build, render, write, install. Returns the summary.
-  private String sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
+  /// Runs every step of a sync: read, plan, build, render, write, install.
+  private SyncReport sync(ProjectLayout layout, WheelHasher hasher, SyncLog log)
       throws InterruptedException {
     SyncPlan plan = plan(layout, hasher, log);
     Optional<InstallTarget> target = InstallTarget.of(plan, engine, log);
@@ -70,37 +66,38 @@ public record Sync(
     // The build may have pinned new tools, which the first plan did not know.
     watchLocalTools(plan, log);
     new WriteStep(engine, log).run(plan, GeneratedFiles.render(plan).verified());
-    String installed =
-        target.isEmpty()
-            ? ""
-            : new InstallStep(
-                    engine.newPlanner(plan.project().files(), log), plan, target.get(), hasher, log)
-                .run()
-                .summary();
+    Optional<EnvironmentReport> environment = Optional.empty();
+    if (target.isPresent()) {
+      BuildPlanner planner = engine.newPlanner(plan.project().files(), log);
+      environment = Optional.of(new InstallStep(planner, plan, target.get(), hasher, log).run());
+    }
 
     if (!plan.request().upgrade().isUpgrade()) {
-      log.remember(summary(plan, _ -> WheelFile.Origin.KEPT) + installed);
+      SyncReport nextReport = SyncReport.of(plan, environment, _ -> WheelFile.Origin.KEPT);
+      log.remember(SyncReportCodec.serialize(nextReport));
     }
-    return summary(
-            plan,
-            wheel ->
-                wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
-                    ? WheelFile.Origin.BUILT
-                    : wheel.origin())
-        + installed;
+    return SyncReport.of(
+        plan,
+        environment,
+        wheel ->
+            wheel.origin() == WheelFile.Origin.CACHED && log.wasBuilt(wheel.release())
+                ? WheelFile.Origin.BUILT
+                : wheel.origin());
   }
 
-  /// Syncs a project, unless nothing has changed since the last run. It returns the summary line.
+  /// Syncs a project, unless nothing has changed since the last run.
   ///
   /// @param arguments the command-line arguments, including those that the settings file adds, and
   ///   the date that a relative `--exclude-newer` means today
-  public String run(ProjectLayout layout, List<?> arguments) throws InterruptedException {
+  public SyncReport run(ProjectLayout layout, List<?> arguments) throws InterruptedException {
     listener.onEvent(new ProgressEvent.Stage("reading " + layout.input()));
     LastRunCache memory = memory(layout, arguments);
-    Optional<String> summary =
-        FolderLock.hasUnfinishedRun(layout.root()) ? Optional.empty() : memory.find(Optional::of);
-    if (summary.isPresent()) {
-      return summary.get();
+    Optional<SyncReport> cachedReport =
+        FolderLock.hasUnfinishedRun(layout.root())
+            ? Optional.empty()
+            : memory.find(SyncReportCodec::parse);
+    if (cachedReport.isPresent()) {
+      return cachedReport.get();
     }
     try (FolderLock _ =
             FolderLock.acquire(
@@ -164,35 +161,11 @@ public record Sync(
     return engine.openLastRunCache(
         List.of(
             engine.program(),
+            SyncReportCodec.FORMAT,
             arguments,
             layout.input(),
             layout.output(),
             System.getProperty("os.version", "")),
         listener);
-  }
-
-  private static String summary(SyncPlan plan, Function<WheelFile, WheelFile.Origin> origin) {
-    List<WheelFile> wheels = plan.files();
-    String counts =
-        wheels.stream()
-            .collect(Collectors.groupingBy(origin, TreeMap::new, Collectors.counting()))
-            .entrySet()
-            .stream()
-            .map(entry -> entry.getValue() + " " + entry.getKey().name().toLowerCase(Locale.ROOT))
-            .collect(Collectors.joining(", "));
-    String published =
-        wheels.stream()
-            .filter(wheel -> !wheel.isOwn())
-            .map(wheel -> wheel.name().name().value())
-            .distinct()
-            .sorted()
-            .collect(Collectors.joining(", "));
-    BuildLockOptions kind = plan.request().kind();
-    return ProblemFormatter.pluralize(wheels.size(), "wheel")
-        + " for Python "
-        + String.join(", ", kind.minorVersions())
-        + LinuxTargetPlatform.messageSuffix(kind.platforms())
-        + (counts.isEmpty() ? "" : ": " + counts)
-        + (published.isEmpty() ? "" : " (as published: " + published + ")");
   }
 }

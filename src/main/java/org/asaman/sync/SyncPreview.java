@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -33,7 +34,7 @@ import org.asaman.sync.write.WriteStep;
 public record SyncPreview(
     Optional<SyncChange.Chosen> settings,
     Path lockFile,
-    List<String> lock,
+    List<BuildLockStalenessReport.Difference> lock,
     Optional<BuildLockDiff> upgrade,
     List<String> keep,
     List<String> tag,
@@ -97,7 +98,7 @@ public record SyncPreview(
         SettingsUpdate.pending(project, request)
             .map(update -> new SyncChange.Chosen(update.file(), update.edits())),
         request.lockFile(),
-        project.lockDifferences(),
+        project.outdated(),
         upgrade,
         plan.subjects(PlannedWheel.Action.KEEP).stream()
             .filter(name -> !tag.contains(name))

@@ -2,7 +2,6 @@ package org.asaman.sync.install;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.problem.ProblemFormatter;
 
 /// Lists the packages and files in an environment that asaman could not verify.
 ///
@@ -10,16 +9,4 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// @param startup the files of these packages that run when Python starts
 /// @param dataFiles the data files that belong to no package
 public record EnvironmentReport(
-    Path folder, List<String> packages, List<String> startup, List<String> dataFiles) {
-  public String summary() {
-    return "; installed and verified in "
-        + folder
-        + (packages.isEmpty() ? "" : "; unchecked: " + ProblemFormatter.abbreviateList(packages, 4))
-        + (startup.isEmpty()
-            ? ""
-            : " (Python starts with " + ProblemFormatter.abbreviateList(startup, 10) + ")")
-        + (dataFiles.isEmpty()
-            ? ""
-            : "; data of no package: " + ProblemFormatter.abbreviateList(dataFiles, 3));
-  }
-}
+    Path folder, List<String> packages, List<String> startup, List<String> dataFiles) {}

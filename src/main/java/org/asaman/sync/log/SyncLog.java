@@ -89,10 +89,10 @@ public final class SyncLog implements ProgressListener {
 
   /// Caches the output, so that the next run can replay it if nothing has changed. A run that
   /// changed files and warned is not cached, as its warnings may no longer apply.
-  public void remember(String summary) {
+  public void remember(String serializedReport) {
     if (!worked || !warned) {
       memory.watchReads();
-      memory.save(summary);
+      memory.save(serializedReport);
     }
   }
 }

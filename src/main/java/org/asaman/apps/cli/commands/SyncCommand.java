@@ -15,6 +15,7 @@ import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.SyncReportFormatter;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.engine.lock.file.BuildLockOptions;
@@ -27,6 +28,7 @@ import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncPreview;
+import org.asaman.sync.SyncReport;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
@@ -166,9 +168,10 @@ public final class SyncCommand extends ProgramCommand {
       return ExitCode.OK;
     }
     List<SyncChange> changes = new ArrayList<>();
-    String summary = "";
+    SyncReport report;
+    boolean finished = false;
     try {
-      summary =
+      report =
           engine(
               common,
               (service, progress) ->
@@ -183,13 +186,14 @@ public final class SyncCommand extends ProgramCommand {
                           project.get(),
                           List.of(
                               spec.commandLine().getParseResult().originalArgs(), common.asOf)));
+      finished = true;
     } finally {
       if (!common.quiet) {
-        ChangeText.of(changes, !summary.isEmpty()).forEach(console::sentence);
+        ChangeText.of(changes, finished).forEach(console::sentence);
       }
     }
     if (!common.quiet) {
-      console.sentence(summary);
+      console.sentence(SyncReportFormatter.format(report));
       for (SyncChange change : changes) {
         if (change instanceof SyncChange.ToCommit files) {
           ChangeText.of(files).forEach(console::sentence);

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.engine.plan.BuildLockStalenessReport;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -119,7 +120,10 @@ public final class ChangeText {
         "would write " + plan.lockFile(),
         "",
         Stream.concat(
-                plan.lock().stream().map("   "::concat),
+                plan.lock().stream()
+                    .map(BuildLockStalenessReport.Difference::message)
+                    .distinct()
+                    .map("   "::concat),
                 plan.upgrade().stream().flatMap(ChangeText::pins))
             .toList());
     list(lines, "would fetch, or else build", " + ", plan.fetch());
