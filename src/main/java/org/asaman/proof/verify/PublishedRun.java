@@ -59,7 +59,7 @@ final class PublishedRun {
     this.options = options;
     this.listener = listener;
     this.checks = checks;
-    this.python = interpreter(builds, targets.environments);
+    this.python = interpreter(builds, targets.environments());
     this.hosted = checks.index();
     this.selector =
         new WheelSelector(
@@ -81,9 +81,9 @@ final class PublishedRun {
   List<VerificationResult> run(Function<VirtualEnvironment, BasePython> basePython)
       throws InterruptedException {
     int releases =
-        targets.dependencies.size()
-            + targets.originals.size()
-            + targets.environments.stream().mapToInt(one -> one.fromIndex().size()).sum();
+        targets.dependencies().size()
+            + targets.originals().size()
+            + targets.environments().stream().mapToInt(one -> one.fromIndex().size()).sum();
     listener.onEvent(new ProgressEvent.WorkPlanned(releases));
     // The comparison with the repository also reads earlier releases.
     if (options.quick() && checks.sources().isEmpty()) {
@@ -91,22 +91,22 @@ final class PublishedRun {
           .index()
           .filterToReleases(
               Stream.of(
-                      targets.dependencies.stream().map(Dependency::release),
-                      targets.dependencies.stream()
+                      targets.dependencies().stream().map(Dependency::release),
+                      targets.dependencies().stream()
                           .flatMap(one -> before(one.release()).stream())
                           .map(Dependency::release),
-                      targets.originals.stream().map(Original::release),
-                      targets.environments.stream().flatMap(one -> one.fromIndex().stream()))
+                      targets.originals().stream().map(Original::release),
+                      targets.environments().stream().flatMap(one -> one.fromIndex().stream()))
                   .flatMap(some -> some)
                   .toList());
     }
     List<ReleasePlan> plans =
         new ArrayList<>(
             ParallelTasks.mapIo(
-                targets.dependencies,
+                targets.dependencies(),
                 dependency -> ReleasePlan.of(dependency, this::select).onlyNew(targets.diff())));
-    targets.originals.forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
-    leftOut.addAll(targets.leftOut);
+    targets.originals().forEach(wheel -> plans.add(ReleasePlan.of(wheel)));
+    leftOut.addAll(targets.leftOut());
     plans.forEach(plan -> leftOut.addAll(plan.leftOut()));
     plans.stream()
         .filter(ReleasePlan::isEmpty)
@@ -117,7 +117,7 @@ final class PublishedRun {
     plans.removeIf(ReleasePlan::isEmpty);
     List<VerificationResult> results =
         new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
-    for (VirtualEnvironment environment : targets.environments) {
+    for (VirtualEnvironment environment : targets.environments()) {
       InstalledCheck installed =
           new InstalledCheck(environment, basePython.apply(environment), hosted, python, listener);
       Map<Release, Path> seeds = new SeedWheels(installed).installed();
@@ -144,7 +144,7 @@ final class PublishedRun {
 
   private WheelSelector.Selected select(Dependency dependency) {
     WheelSelector.Selected selected = selections.select(dependency);
-    return targets.noBinary.contains(dependency.release().name())
+    return targets.resolution().noBinary().contains(dependency.release().name())
             && selected.wheels().stream().allMatch(wheel -> wheel.source().isPresent())
         ? selected.withoutWheels()
         : selected;
@@ -197,7 +197,7 @@ final class PublishedRun {
         options.allPlatforms()
             && wheel instanceof Original.Published published
             && (selector.isForOtherPlatform(published)
-                || targets.behindMarkers.contains(wheel.release()));
+                || targets.resolution().behindMarkers().contains(wheel.release()));
     return options.quick() || elsewhere ? CheckSequence.Depth.SCREEN : CheckSequence.Depth.REBUILD;
   }
 

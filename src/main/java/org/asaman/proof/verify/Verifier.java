@@ -42,6 +42,7 @@ import org.asaman.proof.input.Original;
 import org.asaman.proof.input.SyncedResults;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.VerifyTargetsResolver;
 import org.asaman.proof.input.WheelSelector;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Dependency;
@@ -58,15 +59,16 @@ import org.asaman.proof.verify.CheckSequence.Depth;
 public record Verifier(
     WheelBuildService service, VerifyOptions options, ProgressListener listener) {
 
-  /// Checks all targets, and has the policy decide on each result.
+  /// The results of a run, and its targets after resolution.
+  public record Result(Verification verification, VerifyTargets targets) {}
 
-  public Verification verify(VerifyTargets targets, SyncedResults synced)
-      throws InterruptedException {
+  /// Checks all targets, and has the policy decide on each result.
+  public Result verify(VerifyTargets targets, SyncedResults synced) throws InterruptedException {
     throwUsageIf(
         options.quick()
-            && (!targets.recorded.isEmpty()
+            && (!targets.recorded().isEmpty()
                 || !synced.wheels().isEmpty()
-                || targets.originals.stream().anyMatch(Original.ByRecipe.class::isInstance)),
+                || targets.originals().stream().anyMatch(Original.ByRecipe.class::isInstance)),
         "recipes and wheels with a build record need a rebuild",
         "leave out --quick");
     BuildRequest request = options.request();
@@ -75,7 +77,7 @@ public record Verifier(
         "--root is for builds, and --quick builds nothing",
         "use one");
     throwUsageIf(
-        options.allPlatforms() && !targets.environments.isEmpty(),
+        options.allPlatforms() && !targets.environments().isEmpty(),
         "a virtual environment is for one platform",
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
@@ -83,12 +85,13 @@ public record Verifier(
     Lazy<ExpectedBuildInputsFinder> locks =
         new Lazy<>(() -> service.newExpectedInputsFinder(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
-    unrecorded.forEach(one ->
-        one.refusal()
-            .ifPresent(result -> {
-              targets.originals.remove(one.wheel());
-              results.add(result);
-            }));
+    for (UnrecordedWheel wheel : unrecorded) {
+      Optional<VerificationResult> refusal = wheel.refusal();
+      if (refusal.isPresent()) {
+        targets = targets.without(wheel.wheel());
+        results.add(refusal.get());
+      }
+    }
     if (targets.hasPublished()) {
       if (!options.quick()
           && (options.rebuild() == RebuildMode.ALWAYS || options.trust().isEmpty())) {
@@ -97,17 +100,13 @@ public record Verifier(
       try (WheelBuildService.RebuildSession builds =
           builds(
               VerificationPythonFinder.Scope.allIf(
-                  !options.quick() || !targets.environments.isEmpty()))) {
-        targets.resolve(builds, listener);
-        if (options.allPlatforms()) {
-          targets.addOtherPlatforms(builds.inputs(), selection());
-        }
-        // In a full run, a package that now applies here too still needs its rebuild.
-        targets.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
+                  !options.quick() || !targets.environments().isEmpty()))) {
+        VerifyTargets resolved = resolve(targets, builds);
+        targets = resolved;
         PublishedRun run = new PublishedRun(targets, builds, checks(builds), options, listener);
         results.addAll(run.run(environment -> basePython(environment, builds)));
         results.replaceAll(wheel ->
-            !wheel.isAltered() && targets.isUnpublished(wheel.artifact())
+            !wheel.isAltered() && resolved.isUnpublished(wheel.artifact())
                 ? wheel.with(Publication.Status.NOT_YET)
                 : wheel);
         coverage =
@@ -116,19 +115,30 @@ public record Verifier(
       }
     }
     unrecorded.forEach(one -> results.replaceAll(one::mark));
-    results.addAll(0, targets.unknown);
+    results.addAll(0, targets.unknown());
     results.addAll(0, synced.faults());
-    if (!targets.recorded.isEmpty()) {
+    if (!targets.recorded().isEmpty()) {
       results.addAll(
           new Verifier(service, options, WheelBuildService.deduplicateMessages(listener))
-              .verifyRecorded(targets.recorded, locks.get()));
+              .verifyRecorded(targets.recorded(), locks.get()));
     }
     for (SyncedWheels wheels : synced.wheels()) {
       results.addAll(
           new Verifier(service, options, WheelBuildService.deduplicateMessages(listener))
               .verifySynced(wheels));
     }
-    return options.policy().decide(onceEach(results), coverage);
+    return new Result(options.policy().decide(onceEach(results), coverage), targets);
+  }
+
+  private VerifyTargets resolve(VerifyTargets targets, WheelBuildService.RebuildSession builds) {
+    VerifyTargetsResolver resolver = new VerifyTargetsResolver(targets);
+    resolver.resolve(builds, listener);
+    if (options.allPlatforms()) {
+      resolver.addOtherPlatforms(builds.inputs(), selection());
+    }
+    // In a full run, a package that now applies here too still needs its rebuild.
+    resolver.leaveOutUnchanged(builds, options.selection(), service.store(), listener);
+    return resolver.build();
   }
 
   private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
@@ -189,7 +199,7 @@ public record Verifier(
       VerifyTargets targets, Supplier<ExpectedBuildInputsFinder> locks) {
     Map<Path, Boolean> outputs = new HashMap<>();
     List<UnrecordedWheel> found = new ArrayList<>();
-    for (Original original : targets.originals) {
+    for (Original original : targets.originals()) {
       if (original instanceof Original.OnDisk wheel
           && outputs.computeIfAbsent(
               wheel.path().resolveSibling(""), ExpectedBuildInputsFinder::containsBuiltWheels)

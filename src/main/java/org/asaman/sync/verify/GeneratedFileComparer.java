@@ -41,8 +41,9 @@ record GeneratedFileComparer(
       Set<String> wheelNames,
       WheelStorage storage) {}
 
-  /// @param targets collects the wheels that `asaman sync` did not build, for a separate check
-  void compare(List<RebuildResult> inputs, VerifyTargets targets) throws InterruptedException {
+  /// Returns `targets` plus the wheels that `asaman sync` did not build, for a separate check.
+  VerifyTargets compare(List<RebuildResult> inputs, VerifyTargets targets)
+      throws InterruptedException {
     Map<Path, List<GeneratedFile>> pylocks = new TreeMap<>();
     Set<String> wheelNames = new HashSet<>();
     List<RequirementLine> lines = new ArrayList<>();
@@ -80,11 +81,12 @@ record GeneratedFileComparer(
           "belongs to no table of your settings; delete it, or run asaman sync for its input file");
     }
     for (Path file : folder.unmanagedVerifiedFiles()) {
-      checkUnplanned(file, wheelNames, targets);
+      targets = checkUnplanned(file, wheelNames, targets);
     }
     if (folder.isSynced() && inputs.size() == folder.projects().size()) {
       checkStrays(StrayFiles.in(new OutputAsInputGuard(folder.folder(), lines), wheelNames));
     }
+    return targets;
   }
 
   /// Records an error unless the file on disk matches one of these candidates.
@@ -102,15 +104,15 @@ record GeneratedFileComparer(
   }
 
   /// Checks a verified file that the older command `asaman-generate` wrote. Each wheel that it
-  /// lists must exist, and is added to `targets` to be compared with a rebuild.
-  private void checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
+  /// lists must exist, and is added to the returned targets to be compared with a rebuild.
+  private VerifyTargets checkUnplanned(Path file, Set<String> wheelNames, VerifyTargets targets)
       throws InterruptedException {
     VerifiedFileIndex listed;
     try {
       listed = VerifiedFileIndex.read(file, folder.root());
     } catch (AsamanException e) {
       errors.add(file, e.problem());
-      return;
+      return targets;
     }
     Path wheelFolder = folder.folderOf(file);
     boolean sameFolder = wheelFolder.equals(folder.folder());
@@ -129,10 +131,13 @@ record GeneratedFileComparer(
               + " does not have; find out why, and run asaman-generate");
     }
     if (folder.isSynced() || !sameFolder) {
-      wheels.stream()
-          .filter(wheel -> !sameFolder || wheelNames.add(wheel.fileName()))
-          .forEach(wheel -> targets.wheel(wheel.file(), false));
+      for (WheelFile wheel : wheels) {
+        if (!sameFolder || wheelNames.add(wheel.fileName())) {
+          targets = targets.withWheel(wheel.file());
+        }
+      }
     }
+    return targets;
   }
 
   private void checkStrays(List<Path> strays) {

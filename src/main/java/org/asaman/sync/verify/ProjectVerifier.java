@@ -88,10 +88,13 @@ public final class ProjectVerifier {
     return new RebuildResult(plan.project(), files, verifier.fileNames(plan), storage);
   }
 
-  /// Verifies these wheel folders, and the generated files of their projects.
+  /// What was found in the wheel folders.
   ///
-  /// @param targets collects the wheels that `asaman sync` did not build, for a separate check
-  public SyncedResults run(List<SyncOutputFolder> folders, VerifyTargets targets)
+  /// @param targets also has the wheels that `asaman sync` did not build, for a separate check
+  public record Result(SyncedResults synced, VerifyTargets targets) {}
+
+  /// Verifies these wheel folders, and the generated files of their projects.
+  public Result run(List<SyncOutputFolder> folders, VerifyTargets targets)
       throws InterruptedException {
     for (SyncOutputFolder folder : folders) {
       List<SyncProject> projects = new ArrayList<>();
@@ -102,9 +105,9 @@ public final class ProjectVerifier {
       for (SyncProject project : projects) {
         inputs.add(verify(project, WheelStorage.of(project, projects, engine)));
       }
-      new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
+      targets = new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
     }
-    return new SyncedResults(wheels, errors.results(), coverage());
+    return new Result(new SyncedResults(wheels, errors.results(), coverage()), targets);
   }
 
   /// Returns the project, or records an error if `sync --locked` would refuse its generated files.

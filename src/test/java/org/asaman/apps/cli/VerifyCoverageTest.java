@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.VerifyTargetsParser;
 import org.asaman.testing.Commands;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,10 +150,10 @@ final class VerifyCoverageTest {
     }
     write(".venv/pyvenv.cfg", "");
     var targets =
-        new VerifyTargets(
+        VerifyTargetsParser.parse(
             List.of(folder.resolve(".venv").toString()), InputStream.nullInputStream());
-    assertThat(targets.leftOut).extracting(one -> one.name()).containsExactly("app 1");
-    assertThat(targets.unknown)
+    assertThat(targets.leftOut()).extracting(one -> one.name()).containsExactly("app 1");
+    assertThat(targets.unknown())
         .extracting(one -> one.artifact().subject())
         .containsExactly("other 1");
   }

@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.VerifyTargetsParser;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Suspect;
 import org.junit.jupiter.api.AfterEach;
@@ -87,11 +87,12 @@ class VerifyMirrorTest {
   void aStrayWheelDoesNotHideTheLock() throws IOException {
     Path project = world.file(world.honest()).getParent();
     Files.writeString(project.resolve("requirements.txt"), "tool\n");
-    assertThat(VerifyTargets.filesOf(project)).isEmpty();
+    assertThat(VerifyTargetsParser.filesOf(project)).isEmpty();
     Path lock = Files.writeString(project.resolve("uv.lock"), "version = 1\n");
-    var targets = new VerifyTargets(List.of(project.toString()), InputStream.nullInputStream());
-    assertThat(targets.files).containsExactly(lock);
-    assertThat(targets.originals).hasSize(1);
+    var targets =
+        VerifyTargetsParser.parse(List.of(project.toString()), InputStream.nullInputStream());
+    assertThat(targets.files()).containsExactly(lock);
+    assertThat(targets.originals()).hasSize(1);
   }
 
   @Test

@@ -21,28 +21,48 @@ import org.asaman.proof.policy.Projects;
 
 /// Finds and writes the files of accepted findings that belong to the targets of a run.
 public final class AcceptedFiles {
-  private AcceptedFiles() {}
+  private record Project(List<Path> inputs, Path file, List<AcceptedFinding> findings) {}
+
+  private final List<Project> projects;
+  private final Policy policy;
+
+  private AcceptedFiles(List<Project> projects, Policy policy) {
+    this.projects = List.copyOf(projects);
+    this.policy = policy;
+  }
 
   /// Reads them as they are now. Inputs whose files lead to the same place are one project.
   ///
   /// @param settings a path beside those that count if no file is named
-  static Projects read(VerifyTargets targets, Path settings, Policy policy) {
+  static AcceptedFiles read(VerifyTargets targets, Path settings, Policy policy) {
     Map<Path, List<Path>> inputs = new LinkedHashMap<>();
-    for (Path input : targets.files.isEmpty() ? List.of(settings) : targets.files) {
+    for (Path input : targets.files().isEmpty() ? List.of(settings) : targets.files()) {
       inputs.computeIfAbsent(PathCanonicalizer.of(of(input)), _ -> new ArrayList<>()).add(input);
     }
+    List<Project> projects = new ArrayList<>();
+    for (List<Path> group : inputs.values()) {
+      Path file = of(group.getFirst());
+      projects.add(new Project(group, file, AcceptedFindingsFile.read(file).findings()));
+    }
+    return new AcceptedFiles(projects, policy);
+  }
+
+  /// Pairs the findings of each project with the packages that it lists in these targets. To decide
+  /// on results, pass resolved targets.
+  Projects projects(VerifyTargets targets) {
     return new Projects(
         policy,
-        inputs.values().stream()
-            .map(own ->
+        projects.stream()
+            .map(project ->
                 new Projects.Own(
-                    of(own.getFirst()),
-                    AcceptedFindingsFile.read(of(own.getFirst())).findings(),
+                    project.file(),
+                    project.findings(),
                     wheel ->
-                        inputs.size() == 1
-                            || own.stream().anyMatch(input -> targets.lists(input, wheel)),
+                        projects.size() == 1
+                            || project.inputs().stream()
+                                .anyMatch(input -> targets.lists(input, wheel)),
                     name ->
-                        own.stream()
+                        project.inputs().stream()
                             .anyMatch(input ->
                                 Files.isSymbolicLink(of(input))
                                     || targets

@@ -40,11 +40,10 @@ import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.HostedWheels;
-import org.asaman.proof.input.SyncedResults;
 import org.asaman.proof.input.VerifyTargets;
+import org.asaman.proof.input.VerifyTargetsParser;
 import org.asaman.proof.model.VerificationResult;
 import org.asaman.proof.policy.Policy;
-import org.asaman.proof.policy.Projects;
 import org.asaman.proof.policy.StaleException;
 import org.asaman.proof.policy.Verification;
 import org.asaman.proof.recipe.Recipe;
@@ -253,7 +252,7 @@ public class VerifyCommand extends ProgramCommand {
         .filter(name -> !name.endsWith(".whl") && !name.endsWith(Recipe.SUFFIX))
         .map(Path::of)
         .flatMap(path ->
-            Files.isDirectory(path) ? VerifyTargets.filesOf(path).stream() : Stream.of(path))
+            Files.isDirectory(path) ? VerifyTargetsParser.filesOf(path).stream() : Stream.of(path))
         .filter(path -> Files.isRegularFile(path) && !PipedInputBuffer.isPipe(path))
         .findFirst()
         .map(ProjectDependencyFiles::resolveDependencyFile)
@@ -301,23 +300,19 @@ public class VerifyCommand extends ProgramCommand {
     }
     targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
     accept.checkUsage(targets);
-    VerifyTargets named = new VerifyTargets(unplanned(), System.in);
-    if (targets.isEmpty()) {
-      named.addProject(Path.of(""));
-    }
+    VerifyTargets parsed = parseTargets();
     Optional<HostedWheels.Kind> kind =
         Stream.of(HostedWheels.Kind.values())
             .filter(one -> one.name().equalsIgnoreCase(wheels))
             .findFirst();
     Optional<AvailableWheelInventory> ours =
-        kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(named));
+        kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(parsed));
     Optional<Baseline> baseline =
         since.baseline(
-            !named.files.isEmpty() || synced().findAny().isPresent(), console.environment());
-    if (!named.files.isEmpty()) {
-      baseline.ifPresent(named::since);
-    }
-    Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
+            !parsed.files().isEmpty() || synced().findAny().isPresent(), console.environment());
+    VerifyTargets named =
+        parsed.files().isEmpty() ? parsed : baseline.map(parsed::since).orElse(parsed);
+    Path project = named.files().isEmpty() ? usualSettings() : named.files().getFirst();
     ProjectConfig config =
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
     throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
@@ -328,7 +323,7 @@ public class VerifyCommand extends ProgramCommand {
     Optional<SigningKey> key = evidence.key(console);
 
     throwUsageIf(
-        Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
+        Stream.concat(named.files().stream(), synced().map(SyncOutputFolder::settings))
             .map(ProjectDependencyFiles::settingsLookupPath)
             .map(UnixFileOwnership::readVerifyConfig)
             .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
@@ -339,7 +334,7 @@ public class VerifyCommand extends ProgramCommand {
         config
             .trust()
             .map(all -> key.map(own -> all.withoutLocalBuilder(own.verifyingKey())).orElse(all));
-    Projects projects =
+    AcceptedFiles accepted =
         AcceptedFiles.read(
             named,
             project,
@@ -352,8 +347,8 @@ public class VerifyCommand extends ProgramCommand {
     VerifyOptions options =
         new VerifyOptions(
             ProgramVersion.text(),
-            common.request(named.files, RemoteServerOptions.NONE),
-            selection.of(named.files, true),
+            common.request(named.files(), RemoteServerOptions.NONE),
+            selection.of(named.files(), true),
             kind.orElse(HostedWheels.Kind.BEST),
             quick,
             allPlatforms,
@@ -362,23 +357,24 @@ public class VerifyCommand extends ProgramCommand {
             tries,
             when(),
             trust,
-            projects.shared());
+            accepted.projects(named).shared());
     if (!quick) {
       machineCode.check(options.policy());
     }
-    Verification verification =
+    Verifier.Result result =
         engine(
             common,
             (service, progress) -> {
               if (targets.isEmpty()
                   || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
-                named.files.forEach(file -> progress.note("verifying " + file));
+                named.files().forEach(file -> progress.note("verifying " + file));
               }
               Verifier verifier =
                   new Verifier(
                       service, options, quick && accept.enabled ? progress::count : progress);
               if (ours.isPresent()) {
-                return verifier.compare(named.environments.getFirst(), ours.get());
+                return new Verifier.Result(
+                    verifier.compare(named.environments().getFirst(), ours.get()), named);
               }
               if (targets.isEmpty()) {
                 ProjectFinder.withTables(Path.of("")).stream()
@@ -388,24 +384,31 @@ public class VerifyCommand extends ProgramCommand {
                             "this checks the published wheels; to check your own, run asaman verify "
                                 + ShellTokenizer.quote(layout.output())));
               }
-              SyncedResults synced =
+              ProjectVerifier.Result outputs =
                   new ProjectVerifier(service, options, baseline, progress).run(generated(), named);
-              Verification done = projects.decide(verifier.verify(named, synced));
+              Verifier.Result checked = verifier.verify(outputs.targets(), outputs.synced());
+              VerifyTargets resolved = checked.targets();
+              Verification done = accepted.projects(resolved).decide(checked.verification());
               finish(
                   service,
                   progress,
                   done,
-                  new SignedResults(done.results(), named.ownWheels(synced), service.store()),
+                  new SignedResults(
+                      done.results(), resolved.ownWheels(outputs.synced()), service.store()),
                   key);
-              return done;
+              return new Verifier.Result(done, resolved);
             });
+    Verification verification = result.verification();
     List<VerificationResult> results = verification.results();
     recipes.ifPresent(folder ->
         results.forEach(
             wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
     if (accept.enabled) {
-      accept.run(projects, verification, console);
-      verification = AcceptedFiles.read(named, project, options.policy()).decide(verification);
+      accept.run(accepted.projects(result.targets()), verification, console);
+      verification =
+          AcceptedFiles.read(named, project, options.policy())
+              .projects(result.targets())
+              .decide(verification);
       WayForward.of(Report.of(verification)).forEach(console::note);
     }
     report.print(
@@ -413,11 +416,17 @@ public class VerifyCommand extends ProgramCommand {
             verification,
             ours.isPresent()
                 ? List.of()
-                : StaleException.in(config.verify(), verification, named.files)),
+                : StaleException.in(config.verify(), verification, named.files())),
         console,
         common,
         files);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private VerifyTargets parseTargets() {
+    return targets.isEmpty()
+        ? VerifyTargetsParser.parseProject(Path.of(""))
+        : VerifyTargetsParser.parse(unplanned(), System.in);
   }
 
   private AvailableWheelInventory ownWheels(VerifyTargets named) {
@@ -426,7 +435,7 @@ public class VerifyCommand extends ProgramCommand {
         "--wheels " + wheels + " is neither a folder nor best, pure or native",
         "name the folder of your wheels");
     throwUsageIf(
-        targets.size() != 1 || named.environments.size() != 1,
+        targets.size() != 1 || named.environments().size() != 1,
         "--wheels DIR is for one virtual environment",
         "run asaman verify .venv --wheels " + wheels);
     throwUsageIf(
@@ -443,7 +452,7 @@ public class VerifyCommand extends ProgramCommand {
         "to check the wheels themselves, name their folder in another run");
     return AvailableWheelInventory.scan(
         Path.of(wheels),
-        named.environments.getFirst().root(),
+        named.environments().getFirst().root(),
         VerifiedNotes.noted(
             ProjectDependencyFiles.glob(
                 Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
