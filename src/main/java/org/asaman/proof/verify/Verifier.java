@@ -64,22 +64,8 @@ public record Verifier(
 
   /// Checks all targets, and has the policy decide on each result.
   public Result verify(VerifyTargets targets, SyncedResults synced) throws InterruptedException {
-    throwUsageIf(
-        options.quick()
-            && (!targets.recorded().isEmpty()
-                || !synced.wheels().isEmpty()
-                || targets.originals().stream().anyMatch(Original.ByRecipe.class::isInstance)),
-        "recipes and wheels with a build record need a rebuild",
-        "leave out --quick");
+    checkUsage(targets, synced);
     BuildRequest request = options.request();
-    throwUsageIf(
-        options.quick() && request.rootfs().isPresent(),
-        "--root is for builds, and --quick builds nothing",
-        "use one");
-    throwUsageIf(
-        options.allPlatforms() && !targets.environments().isEmpty(),
-        "a virtual environment is for one platform",
-        "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = synced.coverage();
     Lazy<ExpectedBuildInputsFinder> locks =
@@ -117,6 +103,33 @@ public record Verifier(
     unrecorded.forEach(one -> results.replaceAll(one::mark));
     results.addAll(0, targets.unknown());
     results.addAll(0, synced.faults());
+    results.addAll(verifyOwnWheels(targets, synced, locks));
+    return new Result(options.policy().decide(onceEach(results), coverage), targets);
+  }
+
+  private void checkUsage(VerifyTargets targets, SyncedResults synced) {
+    throwUsageIf(
+        options.quick()
+            && (!targets.recorded().isEmpty()
+                || !synced.wheels().isEmpty()
+                || targets.originals().stream().anyMatch(Original.ByRecipe.class::isInstance)),
+        "recipes and wheels with a build record need a rebuild",
+        "leave out --quick");
+    BuildRequest request = options.request();
+    throwUsageIf(
+        options.quick() && request.rootfs().isPresent(),
+        "--root is for builds, and --quick builds nothing",
+        "use one");
+    throwUsageIf(
+        options.allPlatforms() && !targets.environments().isEmpty(),
+        "a virtual environment is for one platform",
+        "leave out --all-platforms, or name a lock file");
+  }
+
+  private List<VerificationResult> verifyOwnWheels(
+      VerifyTargets targets, SyncedResults synced, Supplier<ExpectedBuildInputsFinder> locks)
+      throws InterruptedException {
+    List<VerificationResult> results = new ArrayList<>();
     if (!targets.recorded().isEmpty()) {
       results.addAll(
           new Verifier(service, options, WheelBuildService.deduplicateMessages(listener))
@@ -127,7 +140,7 @@ public record Verifier(
           new Verifier(service, options, WheelBuildService.deduplicateMessages(listener))
               .verifySynced(wheels));
     }
-    return new Result(options.policy().decide(onceEach(results), coverage), targets);
+    return results;
   }
 
   private VerifyTargets resolve(VerifyTargets targets, WheelBuildService.RebuildSession builds) {

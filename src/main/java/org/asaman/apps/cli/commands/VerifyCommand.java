@@ -263,6 +263,27 @@ public class VerifyCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     common.checkUsage();
+    checkConflictingOptions();
+    report.checkUsage(files);
+    files.prepare(console);
+    throwUsageIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
+    Optional<VerificationResultLabel> required = parseRequire();
+    checkRequirementsExist();
+    targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
+    accept.checkUsage(targets);
+    Plan plan = plan(parseTargets(), required);
+    if (!quick) {
+      machineCode.check(plan.options().policy());
+    }
+    Verifier.Result result = engine(common, (service, progress) -> verify(plan, service, progress));
+    writeRecipes(result.verification().results());
+    Verification verification =
+        accept.enabled ? acceptFindings(plan, result) : result.verification();
+    printReport(plan, verification);
+    return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void checkConflictingOptions() {
     throwUsageIf(
         quick && evidence.key.isPresent(),
         "--quick builds nothing, so there is no rebuild to sign",
@@ -279,9 +300,9 @@ public class VerifyCommand extends ProgramCommand {
         quick && machineCode.enabled,
         "--machine-code needs a rebuild, and --quick builds nothing",
         "use one");
-    report.checkUsage(files);
-    files.prepare(console);
-    throwUsageIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
+  }
+
+  private Optional<VerificationResultLabel> parseRequire() {
     Optional<VerificationResultLabel> required =
         VerificationResultLabel.validForRequire().stream()
             .filter(word -> require.equals(Optional.of(word.toString())))
@@ -292,15 +313,33 @@ public class VerifyCommand extends ProgramCommand {
         VerificationResultLabel.validForRequire().stream()
             .map(VerificationResultLabel::toString)
             .collect(Collectors.joining(", ", "use ", "")));
+    return required;
+  }
+
+  private void checkRequirementsExist() {
     for (String file : requirements) {
       throwUsageIf(
           !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
           "'" + file + "' not found",
           "name a lock or requirements file");
     }
-    targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
-    accept.checkUsage(targets);
-    VerifyTargets parsed = parseTargets();
+  }
+
+  /// What the command line and the settings ask for, after validation.
+  ///
+  /// @param ownWheels the content of `--wheels DIR`
+  /// @param project the file whose settings apply
+  private record Plan(
+      VerifyTargets targets,
+      Optional<AvailableWheelInventory> ownWheels,
+      Optional<Baseline> baseline,
+      Path project,
+      ProjectConfig config,
+      Optional<SigningKey> key,
+      AcceptedFiles accepted,
+      VerifyOptions options) {}
+
+  private Plan plan(VerifyTargets parsed, Optional<VerificationResultLabel> required) {
     Optional<HostedWheels.Kind> kind =
         Stream.of(HostedWheels.Kind.values())
             .filter(one -> one.name().equalsIgnoreCase(wheels))
@@ -315,20 +354,9 @@ public class VerifyCommand extends ProgramCommand {
     Path project = named.files().isEmpty() ? usualSettings() : named.files().getFirst();
     ProjectConfig config =
         UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
-    throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
-    throwUsageIf(
-        noRebuild && config.trust().isEmpty(),
-        "--no-rebuild needs builders that you trust",
-        "name them in [tool.asaman.trust]");
+    checkRebuildMode(config);
     Optional<SigningKey> key = evidence.key(console);
-
-    throwUsageIf(
-        Stream.concat(named.files().stream(), synced().map(SyncOutputFolder::settings))
-            .map(ProjectDependencyFiles::settingsLookupPath)
-            .map(UnixFileOwnership::readVerifyConfig)
-            .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
-        "the files have different settings of what is good enough",
-        "verify them one by one");
+    checkSamePolicy(named, config);
     // Who signs here counts already.
     Optional<TrustedBuildersConfig> trust =
         config
@@ -358,69 +386,90 @@ public class VerifyCommand extends ProgramCommand {
             when(),
             trust,
             accepted.projects(named).shared());
-    if (!quick) {
-      machineCode.check(options.policy());
+    return new Plan(named, ours, baseline, project, config, key, accepted, options);
+  }
+
+  private void checkRebuildMode(ProjectConfig config) {
+    throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
+    throwUsageIf(
+        noRebuild && config.trust().isEmpty(),
+        "--no-rebuild needs builders that you trust",
+        "name them in [tool.asaman.trust]");
+  }
+
+  private void checkSamePolicy(VerifyTargets named, ProjectConfig config) {
+    throwUsageIf(
+        Stream.concat(named.files().stream(), synced().map(SyncOutputFolder::settings))
+            .map(ProjectDependencyFiles::settingsLookupPath)
+            .map(UnixFileOwnership::readVerifyConfig)
+            .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
+        "the files have different settings of what is good enough",
+        "verify them one by one");
+  }
+
+  private Verifier.Result verify(Plan plan, WheelBuildService service, Progress progress)
+      throws InterruptedException {
+    VerifyTargets named = plan.targets();
+    if (targets.isEmpty() || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
+      named.files().forEach(file -> progress.note("verifying " + file));
     }
-    Verifier.Result result =
-        engine(
-            common,
-            (service, progress) -> {
-              if (targets.isEmpty()
-                  || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
-                named.files().forEach(file -> progress.note("verifying " + file));
-              }
-              Verifier verifier =
-                  new Verifier(
-                      service, options, quick && accept.enabled ? progress::count : progress);
-              if (ours.isPresent()) {
-                return new Verifier.Result(
-                    verifier.compare(named.environments().getFirst(), ours.get()), named);
-              }
-              if (targets.isEmpty()) {
-                ProjectFinder.withTables(Path.of("")).stream()
-                    .findFirst()
-                    .ifPresent(layout ->
-                        progress.note(
-                            "this checks the published wheels; to check your own, run asaman verify "
-                                + ShellTokenizer.quote(layout.output())));
-              }
-              ProjectVerifier.Result outputs =
-                  new ProjectVerifier(service, options, baseline, progress).run(generated(), named);
-              Verifier.Result checked = verifier.verify(outputs.targets(), outputs.synced());
-              VerifyTargets resolved = checked.targets();
-              Verification done = accepted.projects(resolved).decide(checked.verification());
-              finish(
-                  service,
-                  progress,
-                  done,
-                  new SignedResults(
-                      done.results(), resolved.ownWheels(outputs.synced()), service.store()),
-                  key);
-              return new Verifier.Result(done, resolved);
-            });
-    Verification verification = result.verification();
-    List<VerificationResult> results = verification.results();
+    Verifier verifier =
+        new Verifier(service, plan.options(), quick && accept.enabled ? progress::count : progress);
+    if (plan.ownWheels().isPresent()) {
+      return new Verifier.Result(
+          verifier.compare(named.environments().getFirst(), plan.ownWheels().get()), named);
+    }
+    if (targets.isEmpty()) {
+      ProjectFinder.withTables(Path.of("")).stream()
+          .findFirst()
+          .ifPresent(layout ->
+              progress.note(
+                  "this checks the published wheels; to check your own, run asaman verify "
+                      + ShellTokenizer.quote(layout.output())));
+    }
+    ProjectVerifier.Result outputs =
+        new ProjectVerifier(service, plan.options(), plan.baseline(), progress)
+            .run(generated(), named);
+    Verifier.Result checked = verifier.verify(outputs.targets(), outputs.synced());
+    VerifyTargets resolved = checked.targets();
+    Verification done = plan.accepted().projects(resolved).decide(checked.verification());
+    finish(
+        service,
+        progress,
+        done,
+        new SignedResults(done.results(), resolved.ownWheels(outputs.synced()), service.store()),
+        plan.key());
+    return new Verifier.Result(done, resolved);
+  }
+
+  private void writeRecipes(List<VerificationResult> results) {
     recipes.ifPresent(folder ->
         results.forEach(
             wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
-    if (accept.enabled) {
-      accept.run(accepted.projects(result.targets()), verification, console);
-      verification =
-          AcceptedFiles.read(named, project, options.policy())
-              .projects(result.targets())
-              .decide(verification);
-      WayForward.of(Report.of(verification)).forEach(console::note);
-    }
+  }
+
+  /// Lets the user accept findings, and decides again with the updated files.
+  private Verification acceptFindings(Plan plan, Verifier.Result result) {
+    VerifyTargets resolved = result.targets();
+    accept.run(plan.accepted().projects(resolved), result.verification(), console);
+    Verification verification =
+        AcceptedFiles.read(resolved, plan.project(), plan.options().policy())
+            .projects(resolved)
+            .decide(result.verification());
+    WayForward.of(Report.of(verification)).forEach(console::note);
+    return verification;
+  }
+
+  private void printReport(Plan plan, Verification verification) {
     report.print(
         Report.of(
             verification,
-            ours.isPresent()
+            plan.ownWheels().isPresent()
                 ? List.of()
-                : StaleException.in(config.verify(), verification, named.files())),
+                : StaleException.in(plan.config().verify(), verification, plan.targets().files())),
         console,
         common,
         files);
-    return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private VerifyTargets parseTargets() {
