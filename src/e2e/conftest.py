@@ -14,7 +14,7 @@ from harness.index import Index
 from harness.project import AUTHOR, Project
 from harness.shared import Shared
 
-pytest_plugins = ["harness.parts", "harness.browser"]
+pytest_plugins = ["harness.parts", "harness.progress", "harness.browser"]
 pytest.register_assert_rewrite("installations", "emulation", "frozen_samples")
 RUN = "E2E_FOLDER"  # set it to keep all folders, and to use the shared things of an earlier run
 

@@ -1,18 +1,36 @@
 """Runs Java tests, and reports each as a subtest."""
 
+import contextlib
+import io
+import shlex
 import shutil
 from xml.etree import ElementTree
 
 import pytest
+
+MAX_ERROR_LINES = 60
+
+
+def run_maven(checkout, target, goals):
+    """Writes Maven's output to a log file. A failure shows only the errors, and the warnings because of -Werror."""
+    log = checkout.at(target) / "maven.log"
+    command = shlex.join(["tools/mvn", "-B", "-ntp", "-Dstyle.color=never", f"-Dtarget={checkout / target}", *goals])
+    print(f"$ {command}\nMaven's full output is in {log}")
+    with contextlib.redirect_stdout(io.StringIO()):
+        output = checkout.run(f"{command} 2>&1 | tee {shlex.quote(str(log))}", code=(0, 1))
+    if output.code:
+        lines = output.splitlines()
+        errors = list(dict.fromkeys(line for line in lines if line.startswith(("[ERROR]", "[WARNING]"))))
+        pytest.fail("\n".join(["Maven failed:", *(errors or lines)[-MAX_ERROR_LINES:]]), pytrace=False)
 
 
 def run_tests(checkout, subtests, target, *goals):
     reports = checkout / target / "surefire-reports"
     shutil.rmtree(reports, ignore_errors=True)
     with subtests.test("the build"):
-        checkout.run(["tools/mvn", "-B", "-ntp", "-Dstyle.color=never", f"-Dtarget={checkout / target}", *goals])
+        run_maven(checkout, target, goals)
     cases = [case for report in sorted(reports.glob("TEST-*.xml")) for case in ElementTree.parse(report).iter("testcase")]
-    assert cases
+    assert cases, "Maven ran no tests"
     for case in cases:
         with subtests.test(f"{case.get('classname')}.{case.get('name')}"):
             for outcome in case:

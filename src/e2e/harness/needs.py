@@ -61,5 +61,8 @@ def apt_install(names):
     packages = " ".join(NEEDS[name][1] for name in names if lacks(name)).strip()
     if packages and os.geteuid() == 0 and shutil.which("apt-get"):
         apt = f"DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends {packages}"
-        subprocess.run(f"{apt} || (apt-get update -qq && {apt})", shell=True, check=True, stdin=subprocess.DEVNULL)
+        print(f"check: installing {packages}", flush=True)
+        code, output = subprocess.getstatusoutput(f"exec < /dev/null; {apt} || (apt-get update -qq && {apt})", errors="replace")
+        if code:
+            pytest.exit(f"apt-get could not install {packages}:\n{output}", pytest.ExitCode.INTERNAL_ERROR)
         lacks.cache_clear()

@@ -1,0 +1,108 @@
+"""Prints a line for each finished test file and for each failure. With -v or -q, pytest prints its own progress instead."""
+
+import threading
+import time
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+
+import pytest
+
+CRASH_PHASE = "???"  # xdist reports this phase, and no teardown, for a test whose worker died
+
+
+def pytest_addoption(parser):
+    parser.addini("progress_interval", "seconds of silence after which the running tests are named", type="float", default=180.0)
+
+
+def pytest_sessionstart(session):
+    config = session.config
+    if config.option.verbose == 0 and not hasattr(config, "workerinput"):
+        config.pluginmanager.register(Progress(config))
+
+
+def file_of(nodeid):
+    return nodeid.partition("::")[0]
+
+
+def time_since(start):
+    seconds = round(time.monotonic() - start)
+    return f"{seconds}s" if seconds < 120 else f"{seconds // 60}m{seconds % 60:02}s"
+
+
+@dataclass
+class FileResult:
+    start: float = field(default_factory=time.monotonic)
+    outcomes: Counter = field(default_factory=Counter)
+
+
+class Progress:
+    def __init__(self, config):
+        self.config = config
+        self.terminal = config.pluginmanager.get_plugin("terminalreporter")
+        self.terminal.showfspath = False
+        self.collected_tests, self.finished_tests = set(), set()
+        self.running_tests = {}  # the start time of each
+        self.results = defaultdict(FileResult)
+        self.last_output = time.monotonic()
+        self.output_lock, self.end_of_run = threading.Lock(), threading.Event()
+
+    def pytest_collection_finish(self, session):
+        self.collected_tests.update(test.nodeid for test in session.items)
+
+    def pytest_xdist_node_collection_finished(self, ids):
+        self.collected_tests.update(ids)
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_runtestloop(self):
+        heartbeat = threading.Thread(target=self.print_heartbeats, daemon=True)
+        heartbeat.start()
+        try:
+            return (yield)
+        finally:
+            self.end_of_run.set()
+            heartbeat.join()
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_report_teststatus(self):
+        category, letter, word = yield
+        if not self.end_of_run.is_set():
+            return category, "", ""  # pytest counts such a result, but does not print it
+        # The summary labels all skips with the word of the first, which would include a subtest's name.
+        return category, letter, "SKIPPED" if category == "skipped" else word
+
+    def pytest_runtest_logstart(self, nodeid):
+        self.running_tests[nodeid] = time.monotonic()
+        self.results.setdefault(file_of(nodeid), FileResult())
+
+    def pytest_runtest_logreport(self, report):
+        category, _, _ = self.config.hook.pytest_report_teststatus(report=report, config=self.config)
+        if category:
+            self.results[file_of(report.nodeid)].outcomes[category] += 1
+        if report.failed:
+            subtest = f" [{report.context.msg}]" if isinstance(report, pytest.SubtestReport) else ""
+            self.print_line(f"{category.upper()} {report.nodeid}{subtest}", red=True)
+        if report.when in ("teardown", CRASH_PHASE):
+            self.finish_test(report.nodeid)
+
+    def finish_test(self, nodeid):
+        self.running_tests.pop(nodeid, None)
+        self.finished_tests.add(nodeid)
+        file = file_of(nodeid)
+        if file not in map(file_of, self.collected_tests - self.finished_tests):
+            result = self.results[file]
+            counts = ", ".join(f"{count} {category}" for category, count in sorted(result.outcomes.items()))
+            self.print_line(f"{file}  {counts} in {time_since(result.start)}")
+
+    def print_heartbeats(self):
+        """Names the running tests after a long silence, so that a slow test does not look like a hang."""
+        interval = self.config.getini("progress_interval")
+        while not self.end_of_run.wait(interval / 10):
+            tests = [f"{nodeid} ({time_since(start)})" for nodeid, start in self.running_tests.copy().items()]
+            if tests and time.monotonic() - self.last_output >= interval:
+                self.print_line(f"still running: {', '.join(tests)}")
+
+    def print_line(self, text, **markup):
+        with self.output_lock:
+            self.terminal.write_line(f"[{100 * len(self.finished_tests) // len(self.collected_tests):3}%] {text}", **markup)
+            self.terminal.flush()
+            self.last_output = time.monotonic()
