@@ -11,6 +11,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.evidence.BillOfMaterials;
@@ -37,7 +38,7 @@ public record ProjectSbom(
   public BillOfMaterials describe(SyncRequest request) throws InterruptedException {
     if (!request.layout().isSynced()) {
       throw AsamanException.badFile(
-          request.input(), "has no wheels of your own yet", "run asaman sync");
+          request.input(), "has no wheels of your own yet", Hint.of("run asaman sync"));
     }
     SyncPlan plan = Sync.plan(request, engine, listener);
     if (!plan.wheels().stream().allMatch(PlannedWheel::hasInstallerSettings)) {
@@ -77,7 +78,7 @@ public record ProjectSbom(
         "your wheels are only for Python "
             + String.join(", ", kind.minorVersions())
             + LinuxTargetPlatform.messageSuffix(kind.platforms()),
-        "name one of these, or add the other with asaman sync");
+        Hint.of("name one of these, or add the other with asaman sync"));
     return plan.project().targets().stream()
         .filter(target -> pythons.isEmpty() || pythons.contains(target.key().python()))
         .filter(target -> platforms.isEmpty() || platforms.contains(target.key().platform()))
@@ -103,6 +104,6 @@ public record ProjectSbom(
         plan.request().output(),
         "lacks wheels of your lock",
         reasons,
-        "run asaman sync, or name your wheelhouse with --wheels-from");
+        Hint.of("run asaman sync, or name your wheelhouse with --wheels-from"));
   }
 }

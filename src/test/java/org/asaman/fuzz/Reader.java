@@ -40,7 +40,7 @@ enum Reader {
   REQUIREMENTS(data -> RequirementsParserFuzzTarget.compareWithPip(data, Folder.PATH)),
   TOML(data -> {
     String text = new String(data, UTF_8);
-    var _ = TomlTableReader.parse("file", text, "");
+    var _ = TomlTableReader.parse("file", text);
     if (!Oracle.ask("toml", text).asBoolean()) {
       throw new AssertionError("Python refuses it");
     }

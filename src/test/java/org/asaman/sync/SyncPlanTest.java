@@ -17,6 +17,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
@@ -133,8 +134,12 @@ final class SyncPlanTest {
     edit(SETTINGS, TABLE, "");
     plan();
     assertThat(said).filteredOn(ProgressEvent.Warning.class::isInstance).hasSize(1);
-    assertThat(said.subList(1, said.size()))
-        .isEqualTo(TABLE.lines().map(ProgressEvent.WarningDetail::new).toList());
+    assertThat(said).hasSize(1);
+    assertThat(((ProgressEvent.Warning) said.getFirst()).message().hints())
+        .singleElement()
+        .isInstanceOfSatisfying(
+            Hint.Snippet.class,
+            snippet -> assertThat(snippet.lines()).isEqualTo(TABLE.lines().toList()));
     assertNothingToDo();
   }
 

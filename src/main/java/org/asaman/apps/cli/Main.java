@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.MessagePrinter;
 import org.asaman.engine.host.process.OperatingSystem;
 
 /// The entry point of `asaman` and `asaman-generate`: the system property `asaman.program` says
@@ -25,17 +26,17 @@ public final class Main {
           new Program(name, new Console(environment, System.out, System.err)).run(arguments(args));
       System.exit(exitCode);
     } catch (LinkageError e) {
-      System.err.println(
-          "error: asaman cannot read its own program ("
-              + e
-              + "); allow more open files with ulimit -n");
+      System.err.printf(
+          MessagePrinter.FATAL_ERROR_FORMAT,
+          "asaman cannot read its own program (" + e + ")",
+          "allow more open files with ulimit -n");
       System.exit(ExitCode.USAGE);
     } catch (VirtualMachineError e) {
       // Java would exit with 1, which means a finding.
-      System.err.println(
-          "error: asaman ran out of memory or threads ("
-              + e
-              + "); raise the limits of ulimit or your container");
+      System.err.printf(
+          MessagePrinter.FATAL_ERROR_FORMAT,
+          "asaman ran out of memory or threads (" + e + ")",
+          "raise the limits of ulimit or your container");
       System.exit(ExitCode.BUG);
     }
   }

@@ -24,7 +24,7 @@ final class Preload implements AutoCloseable {
   private static void load() {
     var _ = JsonMapper.shared().readTree("{\"a\": [1, \"b\", true]}");
     var _ = Digest.ofUtf8(UUID.randomUUID().toString());
-    var _ = TomlTableReader.parse("", "", "");
+    var _ = TomlTableReader.parse("", "");
   }
 
   /// Waits for the end, because two threads that initialise a library from different sides can

@@ -41,7 +41,9 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.problem.SpellingSuggester;
@@ -273,7 +275,7 @@ public final class Program implements CurrentProgram {
   }
 
   private int usage(CommandLine.ParameterException e) {
-    String hint = "see " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help";
+    Hint hint = Hint.of("see " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
     String message =
         String.valueOf(e.getMessage())
             .lines()
@@ -288,20 +290,20 @@ public final class Program implements CurrentProgram {
   }
 
   /// What a word is that no command knows, and what may have been meant.
-  private static Problem.Usage unknown(UnmatchedArgumentException e, String hint) {
+  private static Problem.Usage unknown(UnmatchedArgumentException e, Hint hint) {
     String word = e.getUnmatched().getFirst();
     boolean option = word.startsWith("-");
     boolean top = e.getCommandLine().getCommandName().equals("asaman");
     if (top && !option && Files.exists(Path.of(word))) {
       return new Problem.Usage(
-          "'" + word + "' is not a command", "build it with asaman build " + word);
+          "'" + word + "' is not a command", Hint.of("build it with asaman build " + word));
     }
     if (top && !option && word.matches(".*[./].*")) {
       return new Problem.Usage("'" + word + "' not found", hint);
     }
     CommandSpec command = e.getCommandLine().getCommandSpec();
     Set<String> known = option ? command.optionsMap().keySet() : command.subcommands().keySet();
-    String meant =
+    List<Hint> meant =
         Optional.ofNullable(MEANT.get(word.replaceFirst("=.*", "")))
             .filter(use ->
                 use.matches("(asaman|uv) .*")
@@ -309,10 +311,11 @@ public final class Program implements CurrentProgram {
                         .filter(part -> part.startsWith("--"))
                         .allMatch(known::contains))
             .or(() -> SpellingSuggester.suggest(word, known))
-            .map(use -> "use " + use + "; ")
-            .orElse("");
+            .map(use -> Hint.of("use " + use))
+            .stream()
+            .toList();
     String what = option ? "unknown option '" : top ? "unknown command '" : "unknown argument '";
-    return new Problem.Usage(what + word + "'", meant + hint);
+    return new Problem.Usage(Message.of(what + word + "'").withHints(meant).withHints(hint));
   }
 
   private int failure(Exception e) {
@@ -334,7 +337,7 @@ public final class Program implements CurrentProgram {
 
   /// One line, and a file with all that a report needs.
   int bug(Throwable e) {
-    String where;
+    List<Hint> hints;
     try {
       Path report = Files.createTempFile("asaman-bug-", ".txt");
       StringWriter text = new StringWriter();
@@ -344,11 +347,13 @@ public final class Program implements CurrentProgram {
         e.printStackTrace(writer);
       }
       Files.write(report, SecretRedactor.redact(text.toString()).getBytes(StandardCharsets.UTF_8));
-      where = "; please report it with " + report;
+      hints = List.of(Hint.of("please report it with " + report));
     } catch (IOException _) {
-      where = "";
+      hints = List.of();
     }
-    console.note("error: this is a bug in asaman (" + e.getClass().getSimpleName() + ")" + where);
+    console.error(
+        Message.of("this is a bug in asaman (" + e.getClass().getSimpleName() + ")")
+            .withHints(hints));
     return ExitCode.BUG;
   }
 }

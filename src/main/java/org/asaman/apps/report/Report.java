@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
@@ -91,19 +93,22 @@ public record Report(
         .toList();
   }
 
-  public List<String> warnings() {
+  public List<Message> warnings() {
     return stale.stream().map(Report::warning).distinct().toList();
   }
 
-  private static String warning(StaleException stale) {
+  private static Message warning(StaleException stale) {
     String why =
         switch (stale.why()) {
           case OTHER_RESULT -> "the wheel has another result now";
           case OTHER_VERSION -> "your file lists another version";
           case REMOVED -> "the package is not in the lock file";
         };
-    return "the exception for %s (%s) no longer applies: %s; remove it"
-        .formatted(stale.exception().requirement(), stale.exception().result(), why);
+    return Message.of(
+            "the exception for %s (%s) no longer applies"
+                .formatted(stale.exception().requirement(), stale.exception().result()),
+            Hint.of("remove it"))
+        .withCause(why);
   }
 
   /// What fails, with one report for each package, the worst first.

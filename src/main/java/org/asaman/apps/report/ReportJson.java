@@ -98,7 +98,7 @@ public final class ReportJson {
     cause.put("variations", finding.variations());
     cause.put("members", finding.members());
     cause.put("detail", FindingText.detail(finding));
-    cause.put("hint", FindingText.hint(finding));
+    cause.put("hint", FindingText.hint(finding).oneLine());
     cause.put("differences", finding.differences().stream().limit(MAX_DIFFERENCES).toList());
     return cause;
   }

@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Preview;
@@ -31,7 +32,7 @@ public final class VerifyMarkdown {
     VerifyMarkdown page = new VerifyMarkdown();
     page.paragraph("## asaman verify: " + (report.passes() ? "passed" : "failed"));
     List<String> summary = new ArrayList<>(report.summary());
-    report.warnings().forEach(warning -> summary.add("warning: " + warning));
+    report.warnings().forEach(warning -> summary.add("warning: " + warning.oneLine()));
     page.block("text", summary);
     List<WheelGroup> failures = report.blocks();
     int shown = 0;
@@ -88,8 +89,8 @@ public final class VerifyMarkdown {
   }
 
   private void advise(Advice advice) {
-    advice.rebuild().ifPresent(this::paragraph);
-    advice.hints().forEach(this::paragraph);
+    advice.rebuild().map(Hint::oneLine).ifPresent(this::paragraph);
+    advice.hints().forEach(hint -> paragraph(hint.oneLine()));
     for (String id : advice.rules()) {
       paragraph(
           "**"

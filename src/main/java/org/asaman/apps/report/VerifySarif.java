@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Artifact;
@@ -80,7 +81,7 @@ public final class VerifySarif {
             .putArray("toolExecutionNotifications");
     Stream.concat(report.summary().stream(), report.verified().stream())
         .forEach(line -> message(notes.addObject(), "note", List.of(line)));
-    report.warnings().forEach(line -> message(notes.addObject(), "warning", List.of(line)));
+    report.warnings().forEach(warning -> message(notes.addObject(), "warning", warning.lines()));
     int omitted = sarif.alerts.size() - shown.size();
     if (omitted > 0) {
       message(
@@ -192,7 +193,7 @@ public final class VerifySarif {
     group.source().ifPresent(lines::add);
     listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
     lines.addAll(item.code());
-    Advice.rebuildHint(group).ifPresent(lines::add);
+    Advice.rebuildHint(group).map(Hint::oneLine).ifPresent(lines::add);
     message(
         result,
         "error",

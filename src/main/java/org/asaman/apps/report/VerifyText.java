@@ -81,8 +81,9 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
   private void advise(Advice advice) {
     advice
         .rebuild()
-        .ifPresent(hint -> paragraph(hint + (verbose ? "" : " -v shows the whole files.")));
-    advice.hints().forEach(this::paragraph);
+        .ifPresent(
+            hint -> paragraph(hint.oneLine() + (verbose ? "" : " -v shows the whole files.")));
+    advice.hints().forEach(hint -> paragraph(hint.oneLine()));
     if (!advice.rules().isEmpty()) {
       paragraph(RuleGuide.links(advice.rules()));
     } else if (advice.accept()) {

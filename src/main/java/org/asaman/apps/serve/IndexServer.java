@@ -35,6 +35,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -174,7 +175,7 @@ public final class IndexServer implements AutoCloseable {
       throw new AsamanException(
           new Problem.Usage(
               "cannot listen on " + place.host() + ":" + place.port() + ": " + e.getMessage(),
-              "choose another --port or --host"),
+              Hint.of("choose another --port or --host")),
           e);
     }
     return config.build().start();

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 
 /// A certificate with those that vouch for it, and its key, in one PEM file or in two.
 record TlsFiles(Path certificate, Path key) {
@@ -28,7 +29,7 @@ record TlsFiles(Path certificate, Path key) {
   Tls tls() {
     List<X509Certificate> chain = chain();
     if (chain.isEmpty()) {
-      throw AsamanException.badFile(certificate, "holds no certificate", "use a PEM file");
+      throw AsamanException.badFile(certificate, "holds no certificate", Hint.of("use a PEM file"));
     }
     return Tls.builder().privateKey(secret()).privateKeyCertChain(chain).build();
   }
@@ -46,7 +47,8 @@ record TlsFiles(Path certificate, Path key) {
           .map(X509Certificate.class::cast)
           .toList();
     } catch (GeneralSecurityException _) {
-      throw AsamanException.badFile(certificate, "holds a broken certificate", "use a PEM file");
+      throw AsamanException.badFile(
+          certificate, "holds a broken certificate", Hint.of("use a PEM file"));
     }
   }
 
@@ -57,7 +59,7 @@ record TlsFiles(Path certificate, Path key) {
             .findFirst()
             .orElseThrow(() ->
                 AsamanException.badFile(
-                    key, "holds no private key", "name its file with --tls-key"));
+                    key, "holds no private key", Hint.of("name its file with --tls-key")));
     if (block.group(1).equals("PRIVATE KEY")) {
       byte[] encoded = Base64.getMimeDecoder().decode(block.group(2).strip());
       for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
@@ -72,7 +74,7 @@ record TlsFiles(Path certificate, Path key) {
     throw AsamanException.badFile(
         key,
         "holds a key in a form that asaman does not read",
-        "convert it: openssl pkcs8 -topk8 -nodes -in " + key + " -out new.key");
+        Hint.of("convert it: openssl pkcs8 -topk8 -nodes -in " + key + " -out new.key"));
   }
 
   private static Stream<MatchResult> blocks(Path file) {

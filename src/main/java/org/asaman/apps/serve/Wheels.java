@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.proof.model.Cause;
@@ -105,7 +106,7 @@ public final class Wheels implements AutoCloseable {
       throw new AsamanException(
           new Problem.Usage(
               "the database cannot be opened: " + why,
-              shared ? "check --database" : "choose another folder with --data"),
+              shared ? Hint.of("check --database") : Hint.of("choose another folder with --data")),
           e);
     }
   }

@@ -12,6 +12,7 @@ import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -56,7 +57,7 @@ final class FindLinksReader {
         return listFolder(path);
       }
       if (!FileAccessTracker.isRegularFile(path)) {
-        throw AsamanException.badFile(path, "not found", "correct --find-links");
+        throw AsamanException.badFile(path, "not found", Hint.of("correct --find-links"));
       }
       if (!path.toString().matches(".*\\.html?")) {
         return List.of(DistributionFile.of(path.toUri()));
@@ -67,7 +68,8 @@ final class FindLinksReader {
         .fetchPage(location)
         .map(IndexPageReader.Listing::files)
         .orElseThrow(() ->
-            NetworkErrorClassifier.requestError(location, "not found", "correct --find-links"));
+            NetworkErrorClassifier.requestError(
+                location, "not found", Hint.of("correct --find-links")));
   }
 
   static List<DistributionFile> listFolder(Path folder) {

@@ -26,6 +26,7 @@ import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -120,7 +121,7 @@ public final class IndexHttpClient {
   private <T> T getWithRetries(
       URI url, Request<T> request, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
-      throw NetworkErrorClassifier.requestError(url, "is not an http, https or file address", "");
+      throw NetworkErrorClassifier.requestError(url, "is not an http, https or file address");
     }
     for (int retries = 0; ; retries++) {
       try {
@@ -162,7 +163,7 @@ public final class IndexHttpClient {
       throw NetworkErrorClassifier.requestError(
           url,
           "is not secure, and the host is not trusted",
-          "use https, or --trusted-host " + url.getHost());
+          Hint.of("use https, or --trusted-host " + url.getHost()));
     }
     return requestPage(url, reader, forbiddenIsMissing);
   }
@@ -221,7 +222,7 @@ public final class IndexHttpClient {
     Path path = Urls.toPath(url);
     Path file = Files.isDirectory(path) ? path.resolve("index.html") : path;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
-      throw NetworkErrorClassifier.requestError(url, "is not a regular file", "");
+      throw NetworkErrorClassifier.requestError(url, "is not a regular file");
     }
     try (InputStream body = Files.newInputStream(FileAccessTracker.track(file))) {
       return request.read(new HttpResponse(url, 200, Map.of(), body));
@@ -287,7 +288,7 @@ public final class IndexHttpClient {
       }
     }
     throw NetworkErrorClassifier.requestError(
-        originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
+        originalUrl, "redirects more than " + MAX_REDIRECTS + " times");
   }
 
   /// Returns true if access is denied to the whole index, and not just to one project's page.
@@ -331,20 +332,20 @@ public final class IndexHttpClient {
       to = from.resolve(Urls.parse(location));
     } catch (IllegalArgumentException e) {
       throw NetworkErrorClassifier.requestError(
-          from, "redirects to something that is not an address", "");
+          from, "redirects to something that is not an address");
     }
     if (!Urls.isValidHttpUrl(to)) {
       throw NetworkErrorClassifier.requestError(
-          from, "redirects to something that is no web address", "");
+          from, "redirects to something that is no web address");
     }
     if (!Urls.isLinkAllowed(from, to)) {
-      throw NetworkErrorClassifier.requestError(from, "redirects to this machine", "");
+      throw NetworkErrorClassifier.requestError(from, "redirects to this machine");
     }
     if (Urls.isHttps(from) && !Urls.isHttps(to) && !isTrustedHost(to)) {
       throw NetworkErrorClassifier.requestError(
           from,
           "redirects from https to http, to " + Urls.redact(to),
-          "pass --trusted-host " + to.getHost() + " only if that host may be trusted");
+          Hint.of("pass --trusted-host " + to.getHost() + " only if that host may be trusted"));
     }
     return to;
   }
@@ -363,14 +364,15 @@ public final class IndexHttpClient {
           throw NetworkErrorClassifier.requestError(
               url,
               "refuses the request (status " + status + ")",
-              "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
+              Hint.of(
+                  "check the credentials: in the index's address, in the netrc file, or in pip's configuration"));
       case 407 -> throw HttpProxySelector.authenticationError(url);
 
       default -> {
         if (Backoff.isRetryableStatus(status)) {
           throw new NetworkErrorClassifier.ServerBusyException(response);
         }
-        throw NetworkErrorClassifier.requestError(url, "answers with status " + status, "");
+        throw NetworkErrorClassifier.requestError(url, "answers with status " + status);
       }
     }
   }

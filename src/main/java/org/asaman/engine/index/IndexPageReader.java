@@ -23,6 +23,7 @@ import java.util.zip.GZIPInputStream;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -116,7 +117,7 @@ record IndexPageReader(
     byte[] body = decompressBody(response).readNBytes(maxBytes + 1);
     if (body.length > maxBytes) {
       throw NetworkErrorClassifier.requestError(
-          response.url(), "the page is larger than " + (maxBytes >> 20) + " MiB", "");
+          response.url(), "the page is larger than " + (maxBytes >> 20) + " MiB");
     }
     try {
       String contentType = response.header("Content-Type").orElse("text/html");
@@ -138,7 +139,9 @@ record IndexPageReader(
     } catch (IllegalArgumentException | JacksonException e) {
       String reason = e instanceof JacksonException ? "not JSON" : e.getMessage();
       throw NetworkErrorClassifier.requestError(
-          response.url(), "is not a page of a package index: " + reason, "check the index url");
+          response.url(),
+          "is not a page of a package index: " + reason,
+          Hint.of("check the index url"));
     }
   }
 
@@ -161,7 +164,7 @@ record IndexPageReader(
       case "identity", "" -> response.body();
       default ->
           throw NetworkErrorClassifier.requestError(
-              response.url(), "sends an unknown encoding '" + encoding + "'", "");
+              response.url(), "sends an unknown encoding '" + encoding + "'");
     };
   }
 

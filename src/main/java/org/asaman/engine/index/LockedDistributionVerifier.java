@@ -14,6 +14,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
@@ -28,8 +29,8 @@ import org.asaman.formats.requirements.Release;
 /// Normal builds use cached results of this check. `asaman verify` always queries the index, to
 /// notice files that have been deleted.
 public final class LockedDistributionVerifier {
-  private static final String INDEX_HINT =
-      "name the index or folder that has it with --index-url or --find-links";
+  private static final Hint INDEX_HINT =
+      Hint.of("name the index or folder that has it with --index-url or --find-links");
 
   /// A placeholder for the index URL in a cache key. Such a cache entry means "this file was found
   /// on some index". Runs with `--no-index` rely on these entries, because they cannot query an

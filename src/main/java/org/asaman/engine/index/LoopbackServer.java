@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -37,7 +38,7 @@ public final class LoopbackServer implements AutoCloseable {
           new Problem.BadTool(
               resolverName,
               "needs a port on the loopback address (" + ProblemFormatter.describe(e) + ")",
-              "allow local connections"),
+              Hint.of("allow local connections")),
           e);
     }
     server.createContext(

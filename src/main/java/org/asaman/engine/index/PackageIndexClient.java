@@ -34,6 +34,7 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -310,7 +311,7 @@ public final class PackageIndexClient {
   Digest download(DistributionFile file, List<Hash> expectedHashes, Path target) {
     if (offlineLocation.isPresent()) {
       throw AsamanException.notFound(
-          file.filename(), offlineLocation.get(), "run asaman bundle again");
+          file.filename(), offlineLocation.get(), Hint.of("run asaman bundle again"));
     }
     try (ResumableDownload download =
         new ResumableDownload(file, expectedHashes, target, downloadListener)) {
@@ -370,7 +371,8 @@ public final class PackageIndexClient {
             new Problem.NotFound(
                 subject,
                 location + ", and nowhere else with its hash",
-                "name a folder that has it with --find-links DIR, or run asaman lock again"),
+                Hint.of(
+                    "name a folder that has it with --find-links DIR, or run asaman lock again")),
             cause)
         : cause;
   }
@@ -420,7 +422,7 @@ public final class PackageIndexClient {
               PublisherAttestation.parse(
                   fetchBytes(url, MAX_PROVENANCE_BYTES)
                       .orElseThrow(() ->
-                          AsamanException.badFile(Urls.redact(url), "is missing or forbidden", "")),
+                          AsamanException.badFile(Urls.redact(url), "is missing or forbidden")),
                   file));
     } catch (AsamanException e) {
       if (e.getCause() instanceof NetworkErrorClassifier.ServerBusyException) {

@@ -22,6 +22,7 @@ import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -194,7 +195,8 @@ public final class PipConfiguration {
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.Usage(
-              "pip's configuration: " + e.getMessage(), "correct index-url or extra-index-url"),
+              "pip's configuration: " + e.getMessage(),
+              Hint.of("correct index-url or extra-index-url")),
           e);
     }
   }

@@ -55,7 +55,7 @@ public record PublisherAttestation(
   }
 
   private static AsamanException invalidProvenance(DistributionFile file, String reason) {
-    return AsamanException.badFile(file.filename(), "its provenance " + reason, "");
+    return AsamanException.badFile(file.filename(), "its provenance " + reason);
   }
 
   /// Returns true if `file` is the only file that an attestation covers.

@@ -24,6 +24,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 
 /// Downloads one file to disk and verifies its hashes. A retry resumes the transfer if the server
@@ -127,7 +128,8 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
     return AsamanException.notFound(
         file.filename(),
         "at " + Urls.redact(url),
-        "the index lists it but does not have it; try again later, or use another --index-url");
+        Hint.of(
+            "the index lists it but does not have it; try again later, or use another --index-url"));
   }
 
   private boolean resumesDownload(HttpResponse response) {
@@ -160,7 +162,7 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
       if (bytesWritten + count > sizeLimit) {
         tooLarge = true;
         throw NetworkErrorClassifier.requestError(
-            response.url(), "sends more than the " + sizeLimit + " bytes that are expected", "");
+            response.url(), "sends more than the " + sizeLimit + " bytes that are expected");
       }
       if (totalBytes >= PROGRESS_STEP_BYTES
           && (bytesWritten == 0
@@ -216,6 +218,6 @@ public final class ResumableDownload implements IndexHttpClient.Request<Void>, A
   /// Runs a local file operation. A failure is reported as a disk error, so that it is neither
   /// blamed on the server nor retried.
   private void runDiskOperation(IORunnable action) {
-    ExceptionTranslator.write(target, "check the disk", action);
+    ExceptionTranslator.write(target, Hint.of("check the disk"), action);
   }
 }

@@ -10,6 +10,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
@@ -132,7 +133,7 @@ public record SdistFinder(PackageIndexClient index) {
             AsamanException.notFound(
                 project.value(),
                 index.describeLocations(),
-                "check its name and which index is configured"));
+                Hint.of("check its name and which index is configured")));
   }
 
   private static List<SdistCandidate> findSdists(
@@ -188,8 +189,8 @@ public record SdistFinder(PackageIndexClient index) {
   }
 
   /// Returns a hint that suggests `--only-binary` for a package that cannot be built.
-  public static String onlyBinaryHint(String project) {
-    return "take the published wheel with --only-binary " + project;
+  public static Hint onlyBinaryHint(String project) {
+    return Hint.of("take the published wheel with --only-binary " + project);
   }
 
   /// Returns an error that explains why no sdist was found for a pinned version. Either the version
@@ -207,11 +208,11 @@ public record SdistFinder(PackageIndexClient index) {
             .toList();
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
-          ? new Problem.NotFound(subject, page.location(), "check the version")
+          ? new Problem.NotFound(subject, page.location(), Hint.of("check the version"))
           : Problem.NotFound.missingSdist(
               subject,
               page.location(),
-              "it has only wheels; " + onlyBinaryHint(page.name().value()));
+              Hint.of("it has only wheels; " + onlyBinaryHint(page.name().value()).oneLine()));
     }
     List<String> allowedWheels =
         wheels.stream()
@@ -227,12 +228,13 @@ public record SdistFinder(PackageIndexClient index) {
         : Problem.NotFound.missingSdist(
             subject + " with a listed hash",
             page.location(),
-            "only wheels are listed ("
-                + joinTruncated(allowedWheels.stream())
-                + "); list the hash of "
-                + bestSdist.filename()
-                + " too, or "
-                + onlyBinaryHint(page.name().value()));
+            Hint.of(
+                "only wheels are listed ("
+                    + joinTruncated(allowedWheels.stream())
+                    + "); list the hash of "
+                    + bestSdist.filename()
+                    + " too, or "
+                    + onlyBinaryHint(page.name().value()).oneLine()));
   }
 
   private static Problem explainNoMatch(
@@ -245,10 +247,12 @@ public record SdistFinder(PackageIndexClient index) {
     return new Problem.NotFound(
         "a source distribution of " + (page.name().value() + " " + specifier).strip(),
         page.location(),
-        candidates.isEmpty()
-            ? "there is none that this interpreter may use; if it has wheels, "
-                + onlyBinaryHint(page.name().value())
-            : "there are " + joinTruncated(versions),
+        List.of(
+            candidates.isEmpty()
+                ? Hint.of(
+                    "there is none that this interpreter may use; if it has wheels, "
+                        + onlyBinaryHint(page.name().value()).oneLine())
+                : Hint.of("there are " + joinTruncated(versions))),
         /* isMissingSdist= */ true);
   }
 

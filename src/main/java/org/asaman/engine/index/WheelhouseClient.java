@@ -156,7 +156,7 @@ public final class WheelhouseClient {
     if (!(e.problem() instanceof Problem.IndexFailed failure)) {
       throw e;
     }
-    Miss miss = new Miss(reason, failure.message());
+    Miss miss = new Miss(reason, failure.message().withoutHints().oneLine());
     fatalMiss = Optional.of(miss);
     return miss;
   }
@@ -229,7 +229,7 @@ public final class WheelhouseClient {
     Optional<Path> folder =
         PackageIndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
-      throw NetworkErrorClassifier.requestError(baseUrl, "is no folder", "");
+      throw NetworkErrorClassifier.requestError(baseUrl, "is no folder");
     }
     return folder
         .map(FindLinksReader::listFolder)
@@ -306,7 +306,7 @@ public final class WheelhouseClient {
             case Problem.IndexFailed _ when e.getCause() instanceof SocketTimeoutException ->
                 throw e;
             case Problem.IndexFailed failure ->
-                new Miss(MissReason.REQUEST_FAILED, failure.message());
+                new Miss(MissReason.REQUEST_FAILED, failure.message().withoutHints().oneLine());
             default -> throw e;
           });
     }

@@ -41,6 +41,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
@@ -252,8 +253,8 @@ public final class BuildRequirementPinner {
   private LockedPackage createEntry(
       SdistFetchRequest request, SourcePackage source, BuildFrontend.Attempt attempt) {
     ResolvedBuildRequirements resolution = attempt.requirements();
-    for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
-      ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
+    for (Message message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
+      ProgressEvent warning = new ProgressEvent.Warning(message.at(source.subject()));
       // Always show this warning about the cutoff date if the user passed `--exclude-newer`.
       // Otherwise show it only in verbose mode, because the date rarely matters once the build
       // tools are pinned.

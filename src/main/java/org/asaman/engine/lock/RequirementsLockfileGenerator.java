@@ -28,6 +28,7 @@ import org.asaman.engine.plan.PinnedVersionsOrigin;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -194,7 +195,7 @@ public final class RequirementsLockfileGenerator {
                     Problem.NotFound.missingSdist(
                         tool.displayName(),
                         "on the index",
-                        "use its wheel with --allow-binary " + tool.name())))
+                        Hint.of("use its wheel with --allow-binary " + tool.name()))))
             .toList());
     return List.copyOf(unpinnedTools.values());
   }
@@ -212,7 +213,7 @@ public final class RequirementsLockfileGenerator {
     throwUsageIf(
         isFromProject && plan.fromSource(),
         "--build-deps=source cannot pin the source of " + tool.name(),
-        "leave that option out");
+        Hint.of("leave that option out"));
     return !isFromProject;
   }
 

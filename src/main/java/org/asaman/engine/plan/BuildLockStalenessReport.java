@@ -34,6 +34,8 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -203,7 +205,8 @@ public record BuildLockStalenessReport(
         ExceptionTranslator.parse(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
             reason ->
-                AsamanException.badFile(config.file(), reason, "correct the setting 'toolchain'"));
+                AsamanException.badFile(
+                    config.file(), reason, Hint.of("correct the setting 'toolchain'")));
     if (!ToolchainOptions.ofCompilers(configuredSpec).isSatisfiedBy(lock.toolchain())) {
       addDifference(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
     }
@@ -388,11 +391,13 @@ public record BuildLockStalenessReport(
 
   /// Returns warnings for pip or uv settings that have changed since locking. The build keeps using
   /// the locked values.
-  Stream<String> warnings(Path file) {
+  Stream<Message> warnings(Path file) {
     return differences.stream()
         .filter(difference -> difference.reason() == Reason.INSTALLER_SETTINGS)
         .map(difference ->
-            file + " decides, though " + difference.message() + "; to apply them, run asaman lock")
+            Message.of(
+                file + " decides, though " + difference.message(),
+                Hint.of("to apply them, run asaman lock")))
         .distinct();
   }
 }

@@ -11,6 +11,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -55,7 +56,7 @@ public record InterpreterFilteredRequirements(
       throw AsamanException.badFile(
           config.file(),
           "has a patch for " + line.project().orElseThrow() + ", whose published wheel is taken",
-          "remove the patch, or take the package out of only-binary");
+          Hint.of("remove the patch, or take the package out of only-binary"));
     }
     return true;
   }

@@ -12,6 +12,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Plans the build of a local project folder. Checks that the project's build lock matches the
 /// current Python and build options.
@@ -47,7 +48,7 @@ record LocalProjectBuildPlanner(
         throw AsamanException.badFile(
             file,
             "not found, and " + lockRequiredBy.get() + " needs it",
-            "make it with asaman lock " + folder);
+            Hint.of("make it with asaman lock " + folder));
       }
       return LocalProjectBuildPlan.unlocked(folder, installer);
     }
@@ -59,12 +60,12 @@ record LocalProjectBuildPlanner(
                 .filter(cutoff -> !cutoff.instant().equals(lockedCutoff.get().instant()))
                 .isPresent(),
         "--exclude-newer has no effect with the lock file " + file,
-        "use it with asaman lock " + folder);
+        Hint.of("use it with asaman lock " + folder));
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
       throw AsamanException.badFile(
           file,
           "does not pin this toolchain",
-          "run asaman lock " + folder + " " + settings.toolchain().toCommandLine());
+          Hint.of("run asaman lock " + folder + " " + settings.toolchain().toCommandLine()));
     }
     LocalProjectBuildPlan plan =
         new LocalProjectBuildPlan(
@@ -75,7 +76,7 @@ record LocalProjectBuildPlanner(
             strict);
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);
-      lock.pythonMismatchWarning(python).ifPresent(message -> listener.warn(file + " " + message));
+      lock.pythonMismatchWarning(file, python).ifPresent(listener::warn);
       BuildLockStalenessReport staleness = BuildLockStalenessReport.of(plan, python, settings);
       staleness.requireUsable(lockFile.file());
       staleness.warnings(file).forEach(listener::warn);

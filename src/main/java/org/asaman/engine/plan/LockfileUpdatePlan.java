@@ -22,6 +22,7 @@ import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistFetchRequest;
 import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -81,7 +82,7 @@ public record LockfileUpdatePlan(
     throwUsageIf(
         updateOptions.buildDeps().equals(Optional.of(BuildDepsInstallMode.SOURCE)),
         "--build-deps=source is for requirements files",
-        "leave it out for a project");
+        Hint.of("leave it out for a project"));
     Optional<BuildLock> oldLock =
         updateOptions.isUpgrade()
             ? Optional.empty()

@@ -13,6 +13,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.LockedPackageIndex;
@@ -48,7 +49,7 @@ public record OutputAsInputGuard(Path outputFolder, List<RequirementLine> lines)
     throwUsageIf(
         options.index().filter(mainIndex -> contains(mainIndex.url())).isPresent(),
         "the index lies in " + outputFolder + ", which must supply no input",
-        "move it to another folder");
+        Hint.of("move it to another folder"));
     return new PackageIndexOptions(
         options.index(),
         options.extraIndexes().stream().filter(extraIndex -> !contains(extraIndex.url())).toList(),

@@ -30,6 +30,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -270,11 +271,12 @@ public final class ParsedProjectFileCache {
                           .toList(),
                       3)
                   + ")",
-              (isLockFile
-                      ? "lock from an index that states hashes"
-                      : "run uv pip compile --universal --generate-hashes %s -o %s.txt"
-                          .formatted(sourceFile, stem))
-                  + ", or pass --no-hash to trust the index"));
+              Hint.of(
+                  (isLockFile
+                          ? "lock from an index that states hashes"
+                          : "run uv pip compile --universal --generate-hashes %s -o %s.txt"
+                              .formatted(sourceFile, stem))
+                      + ", or pass --no-hash to trust the index")));
     }
     lines.forEach(line ->
         line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
@@ -304,7 +306,7 @@ public final class ParsedProjectFileCache {
                 .problem(
                     line.target()
                         + " also comes from another index, with other files, and both wheels would have one name",
-                    "take it from one index, or sync only one of those extras or groups"));
+                    Hint.of("take it from one index, or sync only one of those extras or groups")));
       }
     }
     return problems;
@@ -336,7 +338,7 @@ public final class ParsedProjectFileCache {
                       + earlierRequirement
                       + " in line "
                       + earlierLine.origin().line(),
-                  "keep one of them"));
+                  Hint.of("keep one of them")));
         }
       }
     }

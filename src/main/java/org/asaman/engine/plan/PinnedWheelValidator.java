@@ -13,6 +13,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.SupportedWheelTags;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -56,9 +57,9 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
     if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
       throw file.invalidPin(
           "the published " + wheel.filename() + " does not fit Python " + lock.target(),
-          lock.hermeticToolchain().isPresent()
-              ? ""
-              : "verify on the kind of system that made this lock");
+          Hint.onlyIf(
+              lock.hermeticToolchain().isEmpty(),
+              "verify on the kind of system that made this lock"));
     }
     if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
       requireFilenameMatchesIndex(file, release, index.get());

@@ -19,6 +19,7 @@ import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
@@ -96,7 +97,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
             AsamanException.badFile(
                 request.file(),
                 "asks for " + request.displayName() + ", which was not found",
-                "install it, or name an interpreter with --python"));
+                Hint.of("install it, or name an interpreter with --python")));
   }
 
   /// Returns the Python versions that the project asks for, highest priority first.

@@ -24,6 +24,7 @@ import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -80,7 +81,7 @@ record RequirementsFileBuildPlanner(
         throw AsamanException.badFile(
             file,
             "not found, and " + request.lockRequiredBy().get() + " needs it",
-            "make it with " + lockCommand());
+            Hint.of("make it with " + lockCommand()));
       }
       linesToBuild.forEach(line ->
           packages.add(
@@ -95,7 +96,7 @@ record RequirementsFileBuildPlanner(
       throw AsamanException.badFile(
           lockPath,
           "does not say how to build the build tools from source",
-          "make it with " + lockCommand());
+          Hint.of("make it with " + lockCommand()));
     }
     throwUsageIf(
         request
@@ -104,7 +105,7 @@ record RequirementsFileBuildPlanner(
             .filter(cutoff -> !isExcludeNewerAllowed(lock.get(), cutoff))
             .isPresent(),
         "--exclude-newer has no effect with the lock file " + lockPath,
-        "use it with asaman lock");
+        Hint.of("use it with asaman lock"));
     BuildLockStalenessReport staleness =
         BuildLockStalenessReport.of(
             bundleLock
@@ -121,9 +122,7 @@ record RequirementsFileBuildPlanner(
     if (!request.packages().isSynced()) {
       listener.note("using the build tools pinned in " + lockPath);
     }
-    lock.get()
-        .pythonMismatchWarning(interpreter)
-        .ifPresent(message -> listener.warn(lockPath + " " + message));
+    lock.get().pythonMismatchWarning(lockPath, interpreter).ifPresent(listener::warn);
     staleness.warnings(lockPath).forEach(listener::warn);
     for (RequirementLine line : linesToBuild) {
       PinnedVersionsOrigin.Locked pins =
@@ -140,7 +139,7 @@ record RequirementsFileBuildPlanner(
         toolchainOptions.hermetic() && lock.hermeticToolchain().isEmpty()
             ? "is not hermetic"
             : "does not pin the toolchain " + toolchainOptions.spec().orElseThrow(),
-        "run " + lockCommand() + " " + toolchainOptions.toCommandLine());
+        Hint.of("run " + lockCommand() + " " + toolchainOptions.toCommandLine()));
   }
 
   private Optional<BuildLock> selectLock(Path file) {
@@ -165,7 +164,7 @@ record RequirementsFileBuildPlanner(
         throw AsamanException.badFile(
             input.config().file(),
             "allows " + release.name() + " the network, and --bundle uses none",
-            "take allow-network out, or build without --bundle");
+            Hint.of("take allow-network out, or build without --bundle"));
       }
     }
   }

@@ -38,6 +38,8 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Creates a [TargetSystem] (an interpreter plus compilers) for each Python that the user wants to
@@ -85,13 +87,14 @@ public final class TargetSystemFactory {
     try {
       requireSandbox(request);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.SandboxUnavailable(String message, String hint, _)
+      throw e.problem() instanceof Problem.SandboxUnavailable(Message message, _)
           ? new AsamanException(
               new Problem.SandboxUnavailable(
-                  message,
-                  (hint.isEmpty() ? "" : hint + "; ")
-                      + "an emulated processor, as in Docker on an Arm Mac, may have none: then "
-                      + LinuxTargetPlatform.BUILD_IN_CI_HINT),
+                  message.withHints(
+                      Hint.of(
+                          "an emulated processor, as in Docker on an Arm Mac, may have none: then "
+                              + LinuxTargetPlatform.BUILD_IN_CI_HINT.oneLine())),
+                  /* optional= */ false),
               e)
           : e;
     }
@@ -156,7 +159,9 @@ public final class TargetSystemFactory {
 
   static void rejectInHermeticBuild(boolean isOptionSet, String option) {
     throwUsageIf(
-        isOptionSet, option + " cannot give the bytes of a hermetic build", "leave it out");
+        isOptionSet,
+        option + " cannot give the bytes of a hermetic build",
+        Hint.of("leave it out"));
   }
 
   /// Returns the package index clients for a build. Builds with the same index options share their

@@ -27,6 +27,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Chooses which compiler and Python versions to get from conda-forge. Uses the versions pinned in
 /// asaman's lock files, and falls back to the command-line options. This class downloads nothing.
@@ -85,7 +86,9 @@ record ToolchainPlanner(
               .toList();
       if (options.hermetic() && !nonHermeticLocks.isEmpty()) {
         throw AsamanException.badFile(
-            nonHermeticLocks.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
+            nonHermeticLocks.getFirst(),
+            "has no hermetic pins",
+            Hint.of("run asaman lock --hermetic"));
       }
       return options.hermetic()
           ? BuildLockOptions.newHermetic(requestedMinorVersions(), options.platforms())
@@ -100,7 +103,7 @@ record ToolchainPlanner(
             && bundleLock.isEmpty()
             && hermeticLocks.size() < locks.size() + request.sdists().size(),
         "only some of what is named has a hermetic lock",
-        "add --hermetic, or build the rest in another run");
+        Hint.of("add --hermetic, or build the rest in another run"));
     List<String> lockedPythons =
         lockedToolchains.stream().map(toolchain -> toolchain.spec().python()).distinct().toList();
     List<String> requestedPythons =
@@ -119,9 +122,10 @@ record ToolchainPlanner(
               + ", and "
               + python
               + " is asked for",
-          "leave --python out, or "
-              + relockHint
-              + formatRepeatedOption("--python", lockedPythons, requestedPythons));
+          Hint.of(
+              "leave --python out, or "
+                  + relockHint
+                  + formatRepeatedOption("--python", lockedPythons, requestedPythons)));
     }
     List<LinuxTargetPlatform> lockedPlatforms =
         lockedToolchains.stream().map(toolchain -> toolchain.spec().platform()).distinct().toList();
@@ -131,15 +135,16 @@ record ToolchainPlanner(
       throwUsageIf(
           !lockedPlatforms.contains(platform),
           "the hermetic lock has no pins for " + platform,
-          "leave --platform out, or "
-              + relockHint
-              + formatRepeatedOption("--platform", lockedPlatforms, platforms));
+          Hint.of(
+              "leave --platform out, or "
+                  + relockHint
+                  + formatRepeatedOption("--platform", lockedPlatforms, platforms)));
     }
     throwUsageIf(
         options.spec().isPresent() && !options.isSatisfiedBy(lockedToolchains.stream().findFirst()),
         "the hermetic lock does not pin the toolchain "
             + options.spec().map(Object::toString).orElse(""),
-        "run asaman lock " + options.toCommandLine());
+        Hint.of("run asaman lock " + options.toCommandLine()));
     return lockedToolchains.stream()
         .filter(toolchain ->
             requestedPythons.contains(toolchain.spec().python())
@@ -176,7 +181,7 @@ record ToolchainPlanner(
     throwUsageIf(
         pinnedToolchains.size() > 1,
         "these targets are pinned to different toolchains",
-        "run the command for each of them");
+        Hint.of("run the command for each of them"));
     return pinnedToolchains.stream()
         .flatMap(Optional::stream)
         .findFirst()
@@ -215,13 +220,14 @@ record ToolchainPlanner(
                 || !lockOptions.platforms().equals(List.of(LinuxTargetPlatform.BUILD_HOST)))
             && !rules.supportsMultiTargetLock(),
         "a lock with the first build rules holds one Python, on " + LinuxTargetPlatform.BUILD_HOST,
-        "run asaman lock "
-            + lockFile.file().inputPath()
-            + " --upgrade first, which changes your wheels");
+        Hint.of(
+            "run asaman lock "
+                + lockFile.file().inputPath()
+                + " --upgrade first, which changes your wheels"));
     throwUsageIf(
         pythons.size() > MultiTargetBuildLock.MAX_PYTHONS,
         "a lock holds at most " + MultiTargetBuildLock.MAX_PYTHONS + " Pythons",
-        "name fewer");
+        Hint.of("name fewer"));
     return lockOptions.targets().stream()
         .map(target -> {
           Optional<PinnedToolchain> oldToolchain =
@@ -260,7 +266,7 @@ record ToolchainPlanner(
     throwUsageIf(
         !hermetic && Math.max(request.pythons().size(), baseOptions.pythons().size()) > 1,
         "only a hermetic lock holds several Pythons",
-        "add --hermetic, or name one");
+        Hint.of("add --hermetic, or name one"));
     List<LinuxTargetPlatform> requestedPlatforms = request.settings().toolchain().platforms();
     BuildLockOptions lockOptions =
         new BuildLockOptions(
@@ -293,7 +299,7 @@ record ToolchainPlanner(
     throwUsageIf(
         !interpreter.implementation().equals("cpython"),
         python + " is not CPython, and hermetic builds support nothing else",
-        "name a version, such as --python 3.13");
+        Hint.of("name a version, such as --python 3.13"));
     return interpreter.name().minor();
   }
 
@@ -306,11 +312,12 @@ record ToolchainPlanner(
     throwUsageIf(
         PythonVersionName.OLDEST_FIRST.compare(python, minVersion) < 0,
         "hermetic builds need Python " + minVersion + " or newer, not " + python,
-        "name one with --python");
+        Hint.of("name one with --python"));
     throwUsageIf(
         compilers.versions().containsKey(Component.CLANG),
         "hermetic builds use GCC",
-        "leave clang out of --toolchain, or name it in the setting 'libraries' of a package");
+        Hint.of(
+            "leave clang out of --toolchain, or name it in the setting 'libraries' of a package"));
     return compilers
         .with(Component.PYTHON, python)
         .with(target.platform())

@@ -14,6 +14,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 
@@ -147,7 +148,7 @@ public record VerificationPythonFinder(
           throw AsamanException.badFile(
               file,
               "needs Python " + requiresPython.get() + ", which was not found",
-              "pass its path with --python");
+              Hint.of("pass its path with --python"));
         }
       }
     }

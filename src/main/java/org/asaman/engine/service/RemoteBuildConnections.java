@@ -14,6 +14,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// The connections to the remote execution and cache servers of one run. They are opened before any
@@ -67,7 +68,9 @@ final class RemoteBuildConnections implements AutoCloseable {
       if (server.executes()) {
         throw e;
       }
-      listener.warn("building without shared results: " + ProblemFormatter.oneLine(e.problem()));
+      listener.warn(
+          Message.of("building without shared results")
+              .withCause(ProblemFormatter.message(e.problem())));
     }
   }
 

@@ -61,6 +61,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -279,7 +280,7 @@ public final class WheelBuildService implements AutoCloseable {
     throwUsageIf(
         writeOutput && selectServer(plan).isPresent(),
         "--check cannot be combined with a build server",
-        "leave it out, or run asaman stress --remote");
+        Hint.of("leave it out, or run asaman stress --remote"));
     List<RemoteServerOptions.Server> servers =
         writeOutput ? List.of() : request.servers().selectRebuildServers(request, plan.system());
     if (servers.size() < 2) {
@@ -394,8 +395,7 @@ public final class WheelBuildService implements AutoCloseable {
             .orElseThrow(() ->
                 AsamanException.badFile(
                     request.requirements().getFirst(),
-                    "has no line that applies here and is built from source",
-                    ""));
+                    "has no line that applies here and is built from source"));
     SortedMap<String, Digest> files =
         newLocalComponents(plan, listener).newBundleDownloader().fetchAll(lock);
     OfflineBundle.write(output, lock, files, request.settings().epoch(), resources.store());
@@ -547,12 +547,14 @@ public final class WheelBuildService implements AutoCloseable {
     throwUsageIf(
         plans.size() > 1,
         "the lock has several Pythons or platforms, and this takes one",
-        "name it, as in --python "
-            + firstTarget.python()
-            + (plans.stream()
-                    .allMatch(plan -> plan.python().target().platform() == firstTarget.platform())
-                ? ""
-                : " --platform " + firstTarget.platform()));
+        Hint.of(
+            "name it, as in --python "
+                + firstTarget.python()
+                + (plans.stream()
+                        .allMatch(
+                            plan -> plan.python().target().platform() == firstTarget.platform())
+                    ? ""
+                    : " --platform " + firstTarget.platform())));
     return plans.getFirst();
   }
 
@@ -560,7 +562,7 @@ public final class WheelBuildService implements AutoCloseable {
     throwUsageIf(
         request.pythons().size() > 1,
         "--python is given several times, and this takes one",
-        "run it for each of them");
+        Hint.of("run it for each of them"));
     return request;
   }
 

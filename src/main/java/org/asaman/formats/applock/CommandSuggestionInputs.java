@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.problem.ShellQuoter;
 
 /// Describes the user's shell and project, so that messages can suggest commands that work as
 /// typed.
@@ -24,6 +24,6 @@ public record CommandSuggestionInputs(
   /// Appends `option` and the project folder to a command, as in `poetry -P app`. Appends nothing
   /// if the project is the working directory.
   String withProjectOption(String command, String option) {
-    return isInProject() ? command : command + " " + option + " " + ShellTokenizer.quote(project);
+    return isInProject() ? command : command + " " + option + " " + ShellQuoter.quote(project);
   }
 }

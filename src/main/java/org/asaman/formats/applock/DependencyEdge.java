@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -42,7 +43,7 @@ record DependencyEdge(
       throw table.error(
           "dependencies",
           "cannot read a dependency: " + e.getMessage(),
-          "lock the project again with a newer tool");
+          Hint.of("lock the project again with a newer tool"));
     }
   }
 

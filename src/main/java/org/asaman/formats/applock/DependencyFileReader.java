@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -243,13 +244,15 @@ public record DependencyFileReader(
   private RequirementsFile readRequirements(Path file, Path baseFolder, List<Problem> problems) {
     if (selection.hasNamedGroupsOrExtras()) {
       throw AsamanException.badFile(
-          file, "has no groups or extras", "name a lock file, or leave out --group and --extra");
+          file,
+          "has no groups or extras",
+          Hint.of("name a lock file, or leave out --group and --extra"));
     }
     if (isWrittenByAsaman(file)) {
       throw AsamanException.badFile(
           file,
           "lists the wheels that you built, not their sources",
-          "name the file that it was made from");
+          Hint.of("name the file that it was made from"));
     }
     return new RequirementsReader(
             environment,

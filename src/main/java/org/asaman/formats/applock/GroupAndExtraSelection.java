@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The dependency groups and extras to select from a lock file such as `uv.lock`.
@@ -160,7 +161,8 @@ public record GroupAndExtraSelection(
         throw AsamanException.badFile(
             Path.of(file),
             "has no " + kind + " '" + name + "'",
-            knownNames.isEmpty() ? "" : "it has " + String.join(", ", new TreeSet<>(knownNames)));
+            Hint.onlyIf(
+                !knownNames.isEmpty(), "it has " + String.join(", ", new TreeSet<>(knownNames))));
       }
     }
   }

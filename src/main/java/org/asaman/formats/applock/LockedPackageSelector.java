@@ -31,8 +31,8 @@ record LockedPackageSelector(
   static TomlTableReader readToml(Path file) {
     String text =
         PipedInputBuffer.capturedText(file)
-            .orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, ""));
-    return TomlTableReader.parseLock(file.toString(), text, "");
+            .orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES));
+    return TomlTableReader.parseLock(file.toString(), text);
   }
 
   /// Returns the requirements for the selected groups and extras.

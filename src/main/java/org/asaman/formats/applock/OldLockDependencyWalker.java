@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -104,7 +105,7 @@ final class OldLockDependencyWalker {
           .error(
               "",
               edge.name() + " is needed, and the lock has no such package",
-              "lock the project again");
+              Hint.of("lock the project again"));
     }
     boolean followAllVersions =
         strategy == VersionStrategy.ALL || graph.markers().equals(Marker.ANY_PLATFORM);

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -67,8 +68,8 @@ public record PackageInstallFilter(
           !memberFolders.containsKey(member),
           input.file() + " has no workspace member " + member,
           memberFolders.isEmpty()
-              ? "--package is for uv.lock; leave it out"
-              : "name one of " + memberNames);
+              ? Hint.of("--package is for uv.lock; leave it out")
+              : Hint.of("name one of " + memberNames));
     }
     Optional<ProjectName> currentMember =
         findEnclosingMember(memberFolders, PathCanonicalizer.of(workingFolder));
@@ -82,7 +83,7 @@ public record PackageInstallFilter(
     throwUsageIf(
         currentMember.isEmpty(),
         "the members of " + input.file() + " cannot be installed together",
-        "add --package with one of " + memberNames);
+        Hint.of("add --package with one of " + memberNames));
     return new PackageInstallFilter(
         selectionOverride, excludedGroups, noInstallProject, Set.of(currentMember.orElseThrow()));
   }
@@ -211,7 +212,9 @@ public record PackageInstallFilter(
       throw AsamanException.usage(
           String.join(" and ", conflictingOptions)
               + " conflict, so they cannot be installed together",
-          "install one of them, as with asaman sync --locked " + conflictingOptions.getFirst());
+          Hint.of(
+              "install one of them, as with asaman sync --locked "
+                  + conflictingOptions.getFirst()));
     }
   }
 

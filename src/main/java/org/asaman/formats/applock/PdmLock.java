@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -28,7 +29,9 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     String version = metadata.string("lock_version");
     if (!version.matches("[34](\\.[0-9.]+)?")) {
       throw metadata.error(
-          "lock_version", "pdm.lock of format " + version + " is not known", "3.x and 4.x are");
+          "lock_version",
+          "pdm.lock of format " + version + " is not known",
+          Hint.of("3.x and 4.x are"));
     }
     List<TomlTableReader> entries = root.tables("package");
     return new PdmLock(file, metadata, entries);

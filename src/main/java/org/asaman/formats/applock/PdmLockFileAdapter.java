@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `pdm.lock`, and supplies the PDM commands to suggest to the user.
@@ -44,7 +44,7 @@ final class PdmLockFileAdapter implements LockFileAdapter {
 
   @Override
   public String environmentExpression(CommandSuggestionInputs inputs) {
-    return ShellTokenizer.quote(inputs.project().resolve(".venv"));
+    return ShellQuoter.quote(inputs.project().resolve(".venv"));
   }
 
   @Override

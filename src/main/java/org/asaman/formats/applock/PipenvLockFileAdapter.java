@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.problem.ShellQuoter;
 
 /// Recognizes and reads `Pipfile.lock`, and supplies the Pipenv commands to suggest to the user.
 final class PipenvLockFileAdapter implements LockFileAdapter {
@@ -64,6 +64,6 @@ final class PipenvLockFileAdapter implements LockFileAdapter {
   private static String baseCommand(CommandSuggestionInputs inputs) {
     return inputs.isInProject()
         ? "pipenv"
-        : "PIPENV_PIPFILE=" + ShellTokenizer.quote(inputs.project().resolve("Pipfile")) + " pipenv";
+        : "PIPENV_PIPFILE=" + ShellQuoter.quote(inputs.project().resolve("Pipfile")) + " pipenv";
   }
 }

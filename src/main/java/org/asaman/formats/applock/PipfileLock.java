@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
@@ -41,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Reads `Pipfile.lock`. Pipenv's categories become dependency groups, with `develop` named `dev`.
 final class PipfileLock implements ParsedLockFile {
   private static final String DEFAULT_GROUP = "default";
-  private static final String RELOCK_HINT = "run pipenv lock again";
+  private static final Hint RELOCK_HINT = Hint.of("run pipenv lock again");
   private static final List<String> DIRECT_SOURCE_KEYS =
       List.of("git", "hg", "svn", "bzr", "file", "path");
   private static final JsonMapper JSON =
@@ -86,10 +87,10 @@ final class PipfileLock implements ParsedLockFile {
       return new RequirementLine(origin, target, List.of(), Map.of());
     }
 
-    RequirementLine toInvalidRequirement(String message, String hint) {
+    RequirementLine toInvalidRequirement(String message, Hint... hints) {
       return toRequirement(
           new RequirementTarget.Invalid(
-              ProjectName.tryParse(name), version(), origin.problem(message, hint)));
+              ProjectName.tryParse(name), version(), origin.problem(message, hints)));
     }
   }
 
@@ -105,18 +106,18 @@ final class PipfileLock implements ParsedLockFile {
   static PipfileLock read(Path file) {
     Optional<String> pipedText = PipedInputBuffer.capturedText(file);
     if (pipedText.isEmpty() && !Files.isRegularFile(FileAccessTracker.track(file))) {
-      throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found", "");
+      throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found");
     }
     PipfileLock lock = new PipfileLock(file);
     try (JsonParser parser =
         pipedText.isPresent() ? JSON.createParser(pipedText.get()) : JSON.createParser(file)) {
       if (pipedText.isEmpty() && Files.size(file) > TomlTableReader.MAX_LOCK_BYTES) {
         throw AsamanException.badFile(
-            file, "is larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB", "");
+            file, "is larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB");
       }
       lock.parse(parser);
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be read", e, "");
+      throw AsamanException.badFile(file, "cannot be read", e);
     } catch (JacksonException e) {
       int line = e.getLocation() == null ? 1 : Math.max(1, e.getLocation().getLineNr());
       throw new LineLocation(file.toString(), line)

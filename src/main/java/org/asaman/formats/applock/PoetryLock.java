@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
@@ -39,7 +40,9 @@ record PoetryLock(
     String version = metadata.string("lock-version");
     if (!version.matches("1\\.[01]|2\\.[0-9]+")) {
       throw metadata.error(
-          "lock-version", "poetry.lock of format " + version + " is not known", "1.x and 2.x are");
+          "lock-version",
+          "poetry.lock of format " + version + " is not known",
+          Hint.of("1.x and 2.x are"));
     }
     List<TomlTableReader> entries = root.tables("package");
     return new PoetryLock(

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
@@ -22,13 +23,13 @@ import org.asaman.formats.toml.TomlTableReader;
 record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   private static final Pattern EXTRA_OR_GROUP_PATTERN =
       Pattern.compile("\\b(extras?|dependency_groups)\\b");
-  private static final String RELOCK_HINT = "lock it again with the tool that wrote it";
+  private static final Hint RELOCK_HINT = Hint.of("lock it again with the tool that wrote it");
 
   static PylockToml of(Path file, TomlTableReader root) {
     String version = root.string("lock-version");
     if (!version.matches("1\\.[0-9]+")) {
       throw root.error(
-          "lock-version", "pylock.toml of format " + version + " is not known", "1.0 is");
+          "lock-version", "pylock.toml of format " + version + " is not known", Hint.of("1.0 is"));
     }
     return new PylockToml(file.toAbsolutePath().resolveSibling(""), root);
   }
@@ -150,7 +151,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
       throw archive.error(
           "subdirectory",
           "the source of " + name + " is a folder of its archive",
-          "name it as directory in asaman.toml, and leave it out here");
+          Hint.of("name it as directory in asaman.toml, and leave it out here"));
     }
     RequirementTarget target =
         archive.has("path")

@@ -254,7 +254,7 @@ final class TomlLockEntryParser {
       Map<String, Set<String>> extrasAndGroups) {
     return ExceptionTranslator.parse(
         () -> marker.evaluate(markers, extrasAndGroups),
-        reason -> table.error("marker", "'marker': " + reason, ""));
+        reason -> table.error("marker", "'marker': " + reason));
   }
 
   /// Returns the marker with every comparison of `variable` replaced by true.

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -185,7 +186,9 @@ final class UvDependencyWalker {
     }
     if (candidates.isEmpty()) {
       throw dependency.error(
-          "name", name + " is needed, and the lock has no such package", "run uv lock again");
+          "name",
+          name + " is needed, and the lock has no such package",
+          Hint.of("run uv lock again"));
     }
     return candidates;
   }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
@@ -41,7 +42,8 @@ record UvLock(
   static UvLock of(TomlTableReader root) {
     long version = root.optionalNumber("version").orElse(0);
     if (version != 1) {
-      throw root.error("version", "uv.lock of format " + version + " is not known", "1 is");
+      throw root.error(
+          "version", "uv.lock of format " + version + " is not known", Hint.of("1 is"));
     }
     return new UvLock(
         root,
@@ -73,7 +75,7 @@ record UvLock(
         && memberEntries().isEmpty()
         && rootGroups.keys().isEmpty()
         && scriptRequirements().isEmpty()) {
-      throw root.error("package", "no package is the project that was locked", "");
+      throw root.error("package", "no package is the project that was locked");
     }
     selection.requireKnownNames(root.file(), optionalGroups(), optionalExtras());
     return new UvDependencyWalker(this, markers.get(), selection)
@@ -254,8 +256,7 @@ record UvLock(
 
   private static List<Hash> requireHash(TomlTableReader file, ProjectName name) {
     if (!file.has("hash")) {
-      throw file.error(
-          "url", "a file of " + name + " has no hash: uv installs whatever it gets", "");
+      throw file.error("url", "a file of " + name + " has no hash: uv installs whatever it gets");
     }
     return List.of(file.parseRequired("hash", Hash::parse));
   }

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.InlineScriptMetadata;
-import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Recognizes and reads `uv.lock`, and supplies the uv commands to suggest to the user.
@@ -50,7 +50,7 @@ final class UvLockFileAdapter implements LockFileAdapter {
 
   @Override
   public String environmentExpression(CommandSuggestionInputs inputs) {
-    return ShellTokenizer.quote(venvPath(inputs));
+    return ShellQuoter.quote(venvPath(inputs));
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Reads an untrusted tar archive that contains all or part of a Linux root file system.
 ///
@@ -60,6 +61,7 @@ public final class RootfsArchiveReader {
             AsamanException.badFile(
                 archive,
                 "is not a tar archive",
-                "a root is a folder, or a tar of one, packed with gzip, bzip2, xz or zstd or not"));
+                Hint.of(
+                    "a root is a folder, or a tar of one, packed with gzip, bzip2, xz or zstd or not")));
   }
 }

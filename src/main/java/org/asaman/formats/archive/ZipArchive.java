@@ -108,7 +108,7 @@ public final class ZipArchive implements AutoCloseable {
 
   static void requireFile(Path file) {
     if (!Files.isRegularFile(file)) {
-      throw AsamanException.badFile(file, "is not a file", "");
+      throw AsamanException.badFile(file, "is not a file");
     }
   }
 

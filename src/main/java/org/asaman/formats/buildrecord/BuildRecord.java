@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelNormalizationNote;
@@ -255,6 +256,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   private static Problem invalidRecord(Path file, String message) {
     return new Problem.BadFile(
-        file.toString(), message, "asaman writes it beside a wheel: build the wheel again");
+        file.toString(),
+        message,
+        Hint.of("asaman writes it beside a wheel: build the wheel again"));
   }
 }

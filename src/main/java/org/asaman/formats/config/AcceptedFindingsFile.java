@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
@@ -78,9 +79,9 @@ public final class AcceptedFindingsFile {
             ? TomlTableReader.readText(
                 file,
                 MAX_FILE_BYTES,
-                Files.exists(file)
-                    ? ""
-                    : "it is a link; create its target with the line version = 1")
+                Hint.onlyIf(
+                    !Files.exists(file),
+                    "it is a link; create its target with the line version = 1"))
             : String.join("\n", NEW_FILE_HEADER));
   }
 
@@ -95,16 +96,18 @@ public final class AcceptedFindingsFile {
       throw root.error(
           "version",
           "this asaman reads only version = " + FORMAT_VERSION,
-          "upgrade asaman if the file is newer");
+          Hint.of("upgrade asaman if the file is newer"));
     }
-    root.rejectUnknownKeys("version accepted", "");
+    root.rejectUnknownKeys("version accepted");
     TomlTableReader acceptedTable = root.tableOrEmpty("accepted");
     NavigableMap<Integer, AcceptedFinding> findingsByLine = new TreeMap<>();
     for (String key : acceptedTable.keys()) {
       for (TomlTableReader table : acceptedTable.tables(key)) {
         if (!lines.get(table.line() - 1).strip().startsWith("[[")) {
           throw acceptedTable.error(
-              key, "a decision needs a table of its own", "start it with [[accepted." + key + "]]");
+              key,
+              "a decision needs a table of its own",
+              Hint.of("start it with [[accepted." + key + "]]"));
         }
         findingsByLine.put(
             table.line() - 1, parseFinding(parseProjectName(acceptedTable, key), table));
@@ -136,7 +139,7 @@ public final class AcceptedFindingsFile {
 
   private static TomlTableReader parse(String file, String text, List<String> lines) {
     try {
-      return TomlTableReader.parse(file, text, "correct it, or restore the file from git");
+      return TomlTableReader.parse(file, text, Hint.of("correct it, or restore the file from git"));
     } catch (AsamanException e) {
       int line =
           IntStream.range(0, lines.size())
@@ -149,7 +152,8 @@ public final class AcceptedFindingsFile {
               line + 1,
               0,
               "has a merge conflict",
-              "keep the decisions of both sides, or take one side and run asaman verify --accept again"),
+              Hint.of(
+                  "keep the decisions of both sides, or take one side and run asaman verify --accept again")),
           e);
     }
   }
@@ -168,7 +172,7 @@ public final class AcceptedFindingsFile {
 
   private static ProjectName parseProjectName(TomlTableReader acceptedTable, String key) {
     return ExceptionTranslator.parse(
-        () -> ProjectName.of(key), reason -> acceptedTable.error(key, reason, ""));
+        () -> ProjectName.of(key), reason -> acceptedTable.error(key, reason));
   }
 
   /// Returns the index of the line after a table's last key. Searches backward from the next table,
@@ -188,17 +192,17 @@ public final class AcceptedFindingsFile {
   private static AcceptedFinding parseFinding(ProjectName name, TomlTableReader table) {
     AcceptedFinding.Subject subject;
     if (table.has("cause")) {
-      table.rejectUnknownKeys("cause detail sha256 check seen-in reason", "");
+      table.rejectUnknownKeys("cause detail sha256 check seen-in reason");
       subject =
           new AcceptedFinding.Cause(
               table.string("cause"),
               table.optionalString("detail").orElse(""),
               table.parseOptional("sha256", text -> parseHash(text, "")).orElse(""));
     } else if (table.has("paths")) {
-      table.rejectUnknownKeys("paths check seen-in reason", "");
+      table.rejectUnknownKeys("paths check seen-in reason");
       subject = new AcceptedFinding.Paths(table.parseRequired("paths", PathGlob::new));
     } else {
-      table.rejectUnknownKeys("path sha256 source check seen-in reason", "");
+      table.rejectUnknownKeys("path sha256 source check seen-in reason");
       subject =
           new AcceptedFinding.File(
               table.string("path"),
@@ -278,7 +282,9 @@ public final class AcceptedFindingsFile {
         || !new HashSet<>(new AcceptedFindingsFile(file, text).findings())
             .equals(new HashSet<>(retainedFindings))) {
       throw AsamanException.badFile(
-          file, "cannot be changed safely", "keep it below 16 MiB, with each reason on one line");
+          file,
+          "cannot be changed safely",
+          Hint.of("keep it below 16 MiB, with each reason on one line"));
     }
     return text;
   }

@@ -55,7 +55,7 @@ public final class BuiltInPackageSettings {
     ConfigReader reader = new ConfigReader(Path.of(""));
     for (String text : tomlTexts) {
       TomlTableReader packages =
-          TomlTableReader.parse("asaman's defaults", text, "").tableOrEmpty("packages");
+          TomlTableReader.parse("asaman's defaults", text).tableOrEmpty("packages");
       for (String key : packages.keys()) {
         TomlTableReader table = packages.table(key);
         if (!table.has("platform") || table.string("platform").equals(platform)) {

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectRootFinder;
@@ -139,7 +140,7 @@ public record ConfigReader(Path folder) {
               pyprojectTable.get().line(),
               0,
               "[tool.asaman] and " + asamanToml + " are both there",
-              "keep one of them"));
+              Hint.of("keep one of them")));
     }
     ownershipCheck.accept(asamanToml);
     return new ConfigReader(folder)
@@ -150,7 +151,7 @@ public record ConfigReader(Path folder) {
   public static ProjectConfig parse(Path file, String text) {
     ConfigReader reader =
         new ConfigReader(Optional.ofNullable(file.getParent()).orElse(Path.of("")));
-    TomlTableReader root = TomlTableReader.parse(file.toString(), text, "");
+    TomlTableReader root = TomlTableReader.parse(file.toString(), text);
     return file.endsWith(ASAMAN_TOML)
         ? reader.read(root, TOP_LEVEL_KEYS)
         : reader.read(root.tableAt("tool.asaman"), PYPROJECT_KEYS);
@@ -178,7 +179,7 @@ public record ConfigReader(Path folder) {
   }
 
   private ProjectConfig read(TomlTableReader table, String allowedKeys) {
-    table.rejectUnknownKeys(allowedKeys, "");
+    table.rejectUnknownKeys(allowedKeys);
     TomlTableReader packages = table.tableOrEmpty("packages");
     TomlTableReader sync = table.tableOrEmpty("sync");
     return new ProjectConfig(
@@ -234,7 +235,9 @@ public record ConfigReader(Path folder) {
     Optional<String> python = table.optionalString("python");
     if (python.isPresent() && !python.get().matches("[A-Za-z0-9.]+")) {
       throw table.error(
-          "python", "'" + python.get() + "' is not the name of a program", "write python3.12");
+          "python",
+          "'" + python.get() + "' is not the name of a program",
+          Hint.of("write python3.12"));
     }
     return python.map("--python="::concat);
   }
@@ -245,7 +248,7 @@ public record ConfigReader(Path folder) {
   }
 
   private TrustedBuildersConfig parseTrust(TomlTableReader table) {
-    table.rejectUnknownKeys("quorum builder", "");
+    table.rejectUnknownKeys("quorum builder");
     List<TrustedBuildersConfig.TrustedBuilder> builders = new ArrayList<>();
     Set<String> seenNamesAndKeys = new HashSet<>();
     for (TomlTableReader builderTable : table.tables("builder")) {
@@ -255,12 +258,12 @@ public record ConfigReader(Path folder) {
         throw builderTable.error(
             "name",
             "there are two builders '" + builder.name() + "'",
-            "write the keys of one builder as a list");
+            Hint.of("write the keys of one builder as a list"));
       }
       for (VerifyingKey key : builder.keys()) {
         if (!seenNamesAndKeys.add(key.toString())) {
           throw builderTable.error(
-              "key", "another builder has the same key", "one key counts once");
+              "key", "another builder has the same key", Hint.of("one key counts once"));
         }
       }
       if (!revoked) {
@@ -275,29 +278,33 @@ public record ConfigReader(Path folder) {
             .optionalNumber("quorum")
             .orElseThrow(() ->
                 table.error(
-                    "quorum", "'quorum' is missing", "it says how many builders must agree"));
+                    "quorum",
+                    "'quorum' is missing",
+                    Hint.of("it says how many builders must agree")));
     if (quorum < 1 || quorum > maxQuorum) {
       throw table.error(
           "quorum",
           "'quorum' must be a number from 1 to " + maxQuorum,
-          "it says how many builders must agree");
+          Hint.of("it says how many builders must agree"));
     }
     return new TrustedBuildersConfig((int) quorum, builders);
   }
 
   private TrustedBuildersConfig.TrustedBuilder parseBuilder(
       TomlTableReader table, boolean revoked) {
-    table.rejectUnknownKeys("name key evidence format from until projects revoked", "");
+    table.rejectUnknownKeys("name key evidence format from until projects revoked");
     List<VerifyingKey> keys = new ArrayList<>();
     for (String line : table.stringOrStrings("key")) {
       try {
         keys.add(VerifyingKey.parse(line));
       } catch (IllegalArgumentException e) {
-        throw table.error("key", "'key': " + e.getMessage(), "ask the builder for the line");
+        throw table.error(
+            "key", "'key': " + e.getMessage(), Hint.of("ask the builder for the line"));
       }
     }
     if (keys.isEmpty()) {
-      throw table.error("key", "has no 'key'", "ask the builder for what asaman key show prints");
+      throw table.error(
+          "key", "has no 'key'", Hint.of("ask the builder for what asaman key show prints"));
     }
     return new TrustedBuildersConfig.TrustedBuilder(
         table.parseRequired("name", ConfigReader::validateBuilderName),
@@ -337,9 +344,9 @@ public record ConfigReader(Path folder) {
   }
 
   private RemoteExecutionConfig parseRemote(TomlTableReader table) {
-    table.rejectUnknownKeys("address cache headers properties ca cert key jobs", "");
+    table.rejectUnknownKeys("address cache headers properties ca cert key jobs");
     if (table.has("address") == table.has("cache")) {
-      throw table.error("address", "a server has either an 'address' or a 'cache'", "");
+      throw table.error("address", "a server has either an 'address' or a 'cache'");
     }
     return new RemoteExecutionConfig(
         table.file() + ":" + table.line(),
@@ -367,16 +374,20 @@ public record ConfigReader(Path folder) {
       requirement = Requirement.parse(key);
     } catch (IllegalArgumentException e) {
       throw packages.error(
-          key, String.valueOf(e.getMessage()), "write [packages.NAME] or [packages.\"NAME==1.0\"]");
+          key,
+          String.valueOf(e.getMessage()),
+          Hint.of("write [packages.NAME] or [packages.\"NAME==1.0\"]"));
     }
     if (!requirement.extras().isEmpty()
         || requirement.marker().isPresent()
         || requirement.url().isPresent()) {
       throw packages.error(
-          key, "'" + key + "' has more than a name and versions", "write [packages.\"NAME==1.0\"]");
+          key,
+          "'" + key + "' has more than a name and versions",
+          Hint.of("write [packages.\"NAME==1.0\"]"));
     }
     TomlTableReader table = packages.table(key);
-    table.rejectUnknownKeys(allowedKeys, "");
+    table.rejectUnknownKeys(allowedKeys);
     return new ProjectConfig.PackageEntry(
         requirement.name(),
         requirement.specifier(),
@@ -404,7 +415,7 @@ public record ConfigReader(Path folder) {
       return Optional.empty();
     }
     if (seconds.getAsLong() < 1 || seconds.getAsLong() > MAX_TIMEOUT_SECONDS) {
-      throw table.error("timeout", "'timeout' is not between 1 and " + MAX_TIMEOUT_SECONDS, "");
+      throw table.error("timeout", "'timeout' is not between 1 and " + MAX_TIMEOUT_SECONDS);
     }
     return Optional.of(Duration.ofSeconds(seconds.getAsLong()));
   }

@@ -1,20 +1,24 @@
 package org.asaman.formats.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.toml.TomlEdit;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// The `pyproject.toml` or `asaman.toml` that holds a package's settings. When asaman suggests a
 /// new setting, this record formats the suggestion for that file.
 ///
 /// @param hasTable whether the file already has a `[packages.NAME]` table for the package
 public record PackageSettingsFile(String path, boolean hasTable) {
-  static final PackageSettingsFile DEFAULT = withoutTable(ConfigReader.PYPROJECT_TOML);
+  /// The file to suggest if the user's settings file is unknown.
+  public static final PackageSettingsFile DEFAULT = withoutTable(ConfigReader.PYPROJECT_TOML);
 
   public static PackageSettingsFile withTable(String path) {
     return new PackageSettingsFile(path, /* hasTable= */ true);
@@ -55,23 +59,52 @@ public record PackageSettingsFile(String path, boolean hasTable) {
         .toList();
   }
 
-  /// Formats a suggestion for an error message: "add to FILE:", then the `[packages.NAME]` header,
-  /// then `setting`.
-  public String formatHint(String project, String setting) {
-    return formatSnippet("[" + tableName(project) + "]\n" + setting);
+  /// Suggests a top-level setting. See [#tableHint].
+  public Hint globalHint(String purpose, String key, Object value) {
+    return tableHint(purpose, List.of(), Map.of(key, value));
   }
 
-  public String formatHint(SuggestedBuildSettings suggestion) {
-    return formatSnippet(
-        toEdit(suggestion).previewLines().stream()
-            .filter(line -> !line.startsWith("#"))
-            .collect(Collectors.joining("\n")));
+  /// Suggests a setting in the `verify` table. See [#tableHint].
+  public Hint verifyHint(String purpose, String key, Object value) {
+    return tableHint(purpose, List.of("verify"), Map.of(key, value));
   }
 
-  private String formatSnippet(String lines) {
-    return "\nadd to "
-        + path
-        + (hasTable ? ", merged with what this table already has:" : ":")
-        + ("\n" + lines).replace("\n", "\n  ");
+  /// Suggests a setting for one package. See [#tableHint].
+  public Hint packageHint(String purpose, Object project, String key, Object value) {
+    return tableHint(purpose, List.of("packages", project.toString()), Map.of(key, value));
+  }
+
+  /// Suggests settings as "PURPOSE, add to FILE:", followed by the TOML to paste.
+  ///
+  /// @param purpose a phrase such as "to allow network access"
+  /// @param table the table's key path, without `tool.asaman`
+  /// @param settings the values by key, in a form that [TomlValueFormatter#value] accepts
+  public Hint tableHint(String purpose, List<String> table, Map<String, ?> settings) {
+    List<String> header = keyPath(table.toArray(String[]::new));
+    List<String> lines = new ArrayList<>();
+    String text = purpose + ", add to " + path;
+    if (header.isEmpty()) {
+      text += ", above the first table";
+    } else {
+      lines.add(
+          header.stream().map(TomlValueFormatter::key).collect(Collectors.joining(".", "[", "]")));
+      if (hasTable && table.indexOf("packages") == 0) {
+        text += ", merged with what this table already has";
+      }
+    }
+    new TreeMap<>(settings)
+        .forEach((key, value) ->
+            lines.add(TomlValueFormatter.key(key) + " = " + TomlValueFormatter.value(value)));
+    return Hint.snippet(text, lines);
+  }
+
+  /// Suggests the settings that `asaman sync --fix` would add. See [#tableHint].
+  public Hint suggestionHint(String purpose, SuggestedBuildSettings suggestion) {
+    Map<String, Object> settings = new TreeMap<>();
+    suggestion.lists().forEach((setting, values) -> settings.put(setting.key(), values));
+    if (!suggestion.environment().isEmpty()) {
+      settings.put("environment", suggestion.environment());
+    }
+    return tableHint(purpose, List.of("packages", suggestion.packages()), settings);
   }
 }

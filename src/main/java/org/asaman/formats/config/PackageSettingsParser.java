@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Requirement;
@@ -50,7 +51,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
       try {
         ConfigReader.validateVariable(name, value);
       } catch (IllegalArgumentException e) {
-        throw variables.error(name, String.valueOf(e.getMessage()), "leave it out");
+        throw variables.error(name, String.valueOf(e.getMessage()), Hint.of("leave it out"));
       }
     });
     return environment;
@@ -71,13 +72,13 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
     Path file = reader.resolvePath(name);
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
-        throw toml.error("patches", "'" + name + "' is not a file that can be a patch", "");
+        throw toml.error("patches", "'" + name + "' is not a file that can be a patch");
       }
       return new PackageBuildConfig.Patch(
           name, file, Digest.of(PackageBuildConfig.Patch.read(file)));
     } catch (IOException e) {
       throw toml.error(
-          "patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")", "");
+          "patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")");
     }
   }
 
@@ -86,9 +87,9 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   }
 
   private PackageBuildConfig.ExtraSource parseSource(TomlTableReader table) {
-    table.rejectUnknownKeys("to url path hashes unpack", "");
+    table.rejectUnknownKeys("to url path hashes unpack");
     if (table.has("url") == table.has("path")) {
-      throw table.error("url", "a source has either a 'url' or a 'path'", "");
+      throw table.error("url", "a source has either a 'url' or a 'path'");
     }
     URI url =
         table.has("url")
@@ -96,7 +97,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
             : table.parseRequired("path", reader::resolvePath).toUri();
     List<Hash> hashes = table.hashes();
     if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
-      throw table.error("hashes", "a source without a sha256 is not taken", "add it");
+      throw table.error("hashes", "a source without a sha256 is not taken", Hint.of("add it"));
     }
     return new PackageBuildConfig.ExtraSource(
         parseSourcePath(table, "to"), url, hashes, table.isTrue("unpack"));
@@ -109,7 +110,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private static String parseSourcePath(TomlTableReader table, String key) {
     String text = table.string(key);
     if (!ConfigReader.isSafeRelativePath(text)) {
-      throw table.error(key, "'" + text + "' is not a plain path inside the source", "");
+      throw table.error(key, "'" + text + "' is not a plain path inside the source");
     }
     return text;
   }
@@ -136,7 +137,9 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
     paths.forEach((from, to) -> {
       if (!ConfigReader.isSafeRelativePath(from) || !ConfigReader.isSafeRelativePath(to)) {
         throw table.error(
-            from, "'include' takes plain relative paths", "write \"share/proj\" = \"pyproj/data\"");
+            from,
+            "'include' takes plain relative paths",
+            Hint.of("write \"share/proj\" = \"pyproj/data\""));
       }
     });
     return paths;

@@ -55,6 +55,11 @@ public record ProjectConfig(
         List.of());
   }
 
+  /// Returns the file for which hints suggest new settings.
+  public PackageSettingsFile settingsFile() {
+    return file.isEmpty() ? PackageSettingsFile.DEFAULT : PackageSettingsFile.withoutTable(file);
+  }
+
   /// Returns this configuration if its settings file exists. Otherwise returns an empty
   /// configuration whose file path is `asaman.toml` in the same folder. This method does not create
   /// that file.
@@ -79,9 +84,7 @@ public record ProjectConfig(
         .filter(entry -> entry.appliesTo(name, version))
         .map(PackageEntry::settings)
         .reduce(
-            file.isEmpty()
-                ? PackageBuildConfig.NONE
-                : PackageBuildConfig.empty(PackageSettingsFile.withoutTable(file)),
+            file.isEmpty() ? PackageBuildConfig.NONE : PackageBuildConfig.empty(settingsFile()),
             PackageBuildConfig::mergedWith);
   }
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The `asaman sync` settings for one dependency file, from a table such as
@@ -47,11 +48,11 @@ public record SyncCommandConfig(
       throw syncTables.error(
           name,
           "'" + name + "' is no file of this project",
-          "write a path such as \"requirements/prod.txt\"");
+          Hint.of("write a path such as \"requirements/prod.txt\""));
     }
     table.rejectUnknownKeys(
         "python platform groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",
-        name.contains(".") ? "" : "put the file's name in quotes, as in sync.\"uv.lock\"");
+        Hint.onlyIf(!name.contains("."), "put the file's name in quotes, as in sync.\"uv.lock\""));
     Optional<Path> _ = table.parseOptional("output", Path::of);
     return new SyncCommandConfig(
         name,

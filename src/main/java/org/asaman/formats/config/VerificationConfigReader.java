@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
@@ -20,8 +21,7 @@ record VerificationConfigReader(Path folder) {
     table.rejectUnknownKeys(
         Stream.of(BooleanVerificationSetting.values())
             .map(BooleanVerificationSetting::toString)
-            .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
-        "");
+            .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")));
     return new VerificationConfig(
         table.parseOptional(
             "require",
@@ -42,7 +42,7 @@ record VerificationConfigReader(Path folder) {
         .equals(Optional.of(VerificationResultLabel.GENERATED.toString()))) {
       return parseGeneratedPathsEntry(table);
     }
-    table.rejectUnknownKeys("package result sha256 reason", "");
+    table.rejectUnknownKeys("package result sha256 reason");
     Optional<Release> release =
         table.string("package").contains("=") || !table.string("result").equals("unknown")
             ? Optional.of(table.parseRequired("package", Release::parse))
@@ -59,13 +59,15 @@ record VerificationConfigReader(Path folder) {
   }
 
   private static VerificationConfig.AllowEntry parseGeneratedPathsEntry(TomlTableReader table) {
-    table.rejectUnknownKeys("package result paths reason", "");
+    table.rejectUnknownKeys("package result paths reason");
     if (table.string("package").contains("=")) {
-      throw table.error("package", "generated paths hold for every version", "write only the name");
+      throw table.error(
+          "package", "generated paths hold for every version", Hint.of("write only the name"));
     }
     List<PathGlob> paths = table.parseEach("paths", PathGlob::new);
     if (paths.isEmpty()) {
-      throw table.error("result", "the exception has no 'paths'", "list the generated files");
+      throw table.error(
+          "result", "the exception has no 'paths'", Hint.of("list the generated files"));
     }
     return new VerificationConfig.AllowEntry(
         table.parseRequired("package", ProjectName::of),
@@ -81,7 +83,7 @@ record VerificationConfigReader(Path folder) {
     for (String key : table.keys()) {
       ProjectName name = table.parseRequired(key, _ -> ProjectName.of(key));
       if (repositories.put(name, table.parseRequired(key, this::parseRepositoryLocation)) != null) {
-        throw table.error(key, name + " has two repositories", "keep one");
+        throw table.error(key, name + " has two repositories", Hint.of("keep one"));
       }
     }
     return repositories;

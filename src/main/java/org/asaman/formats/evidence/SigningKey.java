@@ -25,11 +25,12 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.PBEParameterSpec;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// An ECDSA P-256 or Ed25519 private key, with its public key.
 public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
-  private static final String SUPPORTED_KEYS_HINT =
-      "asaman takes ECDSA P-256 and Ed25519 keys; make one with asaman key new FILE";
+  private static final Hint SUPPORTED_KEYS_HINT =
+      Hint.of("asaman takes ECDSA P-256 and Ed25519 keys; make one with asaman key new FILE");
 
   private static final long MAX_FILE_BYTES = 1 << 16;
   private static final String CIPHER = "PBEWithHmacSHA256AndAES_256";
@@ -88,7 +89,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
         // Java's password-based encryption accepts only printable ASCII.
         !new String(passphrase).matches("[ -~]*"),
         "a passphrase has letters that are not ASCII",
-        "use a key with another one");
+        Hint.of("use a key with another one"));
     return SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(passphrase));
   }
 
@@ -131,7 +132,8 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
   private static Map<String, byte[]> readPemBlocks(Path file) {
     try {
       if (Files.notExists(file)) {
-        throw AsamanException.badFile(file, "not found", "make a key with asaman key new FILE");
+        throw AsamanException.badFile(
+            file, "not found", Hint.of("make a key with asaman key new FILE"));
       }
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
         throw AsamanException.badFile(file, "is not a key", SUPPORTED_KEYS_HINT);
@@ -175,7 +177,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       return info.getKeySpec(cipher).getEncoded();
     } catch (GeneralSecurityException e) {
       throw AsamanException.badFile(
-          file, "has another passphrase", "try again, or look at ASAMAN_KEY_PASSPHRASE");
+          file, "has another passphrase", Hint.of("try again, or look at ASAMAN_KEY_PASSPHRASE"));
     }
   }
 

@@ -14,14 +14,14 @@ import java.util.Objects;
 public final class AsamanException extends RuntimeException {
   /// Maps system-wide errors, such as a full disk, to advice for the user. This advice replaces the
   /// hint that the caller passed.
-  private static final Map<String, String> HINTS_BY_OS_ERROR =
+  private static final Map<String, Hint> HINTS_BY_OS_ERROR =
       Map.of(
           "No space left on device",
-          "free some space there; asaman cache --unused 7 removes old results",
+          Hint.of("free some space there; asaman cache --unused 7 removes old results"),
           "Disk quota exceeded",
-          "free some space there; asaman cache --unused 7 removes old results",
+          Hint.of("free some space there; asaman cache --unused 7 removes old results"),
           "Too many open files",
-          "allow more open files with ulimit -n");
+          Hint.of("allow more open files with ulimit -n"));
 
   private static final long serialVersionUID = 1L;
 
@@ -38,19 +38,20 @@ public final class AsamanException extends RuntimeException {
   }
 
   public static AsamanException unreadable(Object file, IOException cause) {
-    return badFile(file, "cannot be read", cause, "");
+    return badFile(file, "cannot be read", cause);
   }
 
   /// Returns the error for a failed file operation, with the reason from `cause` appended to
   /// `message`.
   public static AsamanException badFile(
-      Object file, String message, IOException cause, String hint) {
+      Object file, String message, IOException cause, Hint... hints) {
     String reason = ProblemFormatter.describe(cause);
+    Hint systemHint = HINTS_BY_OS_ERROR.get(reason);
     return new AsamanException(
         new Problem.BadFile(
             file.toString(),
-            message + " (" + reason + ")",
-            HINTS_BY_OS_ERROR.getOrDefault(reason, hint)),
+            Message.of(message + " (" + reason + ")")
+                .withHints(systemHint == null ? List.of(hints) : List.of(systemHint))),
         cause);
   }
 
@@ -58,12 +59,16 @@ public final class AsamanException extends RuntimeException {
   public static AsamanException badFile(UncheckedIOException exception) {
     IOException cause = Objects.requireNonNull(exception.getCause());
     String file = cause instanceof FileSystemException fileError ? fileError.getFile() : null;
-    return badFile(file == null ? "a file" : file, "cannot be read or written", cause, "");
+    return badFile(file == null ? "a file" : file, "cannot be read or written", cause);
   }
 
-  /// Returns an error about a file or folder, displayed as `FILE: MESSAGE; HINT`.
-  public static AsamanException badFile(Object file, String message, String hint) {
-    return new AsamanException(new Problem.BadFile(file.toString(), message, hint));
+  /// Returns an error about a file or folder, displayed as `FILE: MESSAGE`.
+  public static AsamanException badFile(Object file, Message message) {
+    return new AsamanException(new Problem.BadFile(file.toString(), message));
+  }
+
+  public static AsamanException badFile(Object file, String message, Hint... hints) {
+    return badFile(file, Message.of(message, hints));
   }
 
   /// Returns the error for a rejected archive. `member` is the offending entry, or empty if the
@@ -79,12 +84,12 @@ public final class AsamanException extends RuntimeException {
 
   /// Returns the error for a generated file or folder that is out of date.
   public static AsamanException outdated(
-      Object file, String message, List<String> differences, String hint) {
-    return new AsamanException(new Problem.Outdated(file.toString(), message, differences, hint));
+      Object file, String message, List<String> differences, Hint... hints) {
+    return new AsamanException(new Problem.Outdated(file.toString(), message, differences, hints));
   }
 
-  public static AsamanException notFound(String description, String location, String hint) {
-    return new AsamanException(new Problem.NotFound(description, location, hint));
+  public static AsamanException notFound(String description, String location, Hint... hints) {
+    return new AsamanException(new Problem.NotFound(description, location, hints));
   }
 
   public static AsamanException staleLock(PinnedBuildInputsFile lock, String message) {
@@ -101,15 +106,15 @@ public final class AsamanException extends RuntimeException {
             && !failure.subject().equals(subject)
         ? new AsamanException(
             new Problem.UnresolvedBuildRequirements(
-                subject, failure.resolverOutput(), failure.hint(), failure.indexUnreachable()),
+                subject, failure.resolverOutput(), failure.hints(), failure.indexUnreachable()),
             this)
         : this;
   }
 
   /// Throws a command-line usage error if `condition` is true.
-  public static void throwUsageIf(boolean condition, String message, String hint) {
+  public static void throwUsageIf(boolean condition, String message, Hint... hints) {
     if (condition) {
-      throw new AsamanException(new Problem.Usage(message, hint));
+      throw new AsamanException(new Problem.Usage(message, hints));
     }
   }
 
@@ -128,7 +133,11 @@ public final class AsamanException extends RuntimeException {
   }
 
   /// Returns the error for an invalid command line.
-  public static AsamanException usage(String message, String hint) {
-    return new AsamanException(new Problem.Usage(message, hint));
+  public static AsamanException usage(Message message) {
+    return new AsamanException(new Problem.Usage(message));
+  }
+
+  public static AsamanException usage(String message, Hint... hints) {
+    return usage(Message.of(message, hints));
   }
 }

@@ -45,8 +45,8 @@ public final class ExceptionTranslator {
   }
 
   /// Parses a command-line argument, or throws a usage error that starts with `prefix`.
-  public static <T> T parseArgument(Supplier<T> parser, String prefix, String hint) {
-    return parse(parser, reason -> AsamanException.usage(prefix + reason, hint));
+  public static <T> T parseArgument(Supplier<T> parser, String prefix, Hint... hints) {
+    return parse(parser, reason -> AsamanException.usage(prefix + reason, hints));
   }
 
   /// Returns the optional result of `operation`, or empty if it throws an [AsamanException].
@@ -91,11 +91,15 @@ public final class ExceptionTranslator {
   }
 
   /// Runs `writer`, converting an [IOException] to a "cannot be written" error for `file`.
-  public static void write(Object file, String hint, IORunnable writer) {
+  public static void write(Object file, Hint hint, IORunnable writer) {
+    write(file, writer, hint);
+  }
+
+  public static void write(Object file, IORunnable writer, Hint... hints) {
     try {
       writer.run();
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, hint);
+      throw AsamanException.badFile(file, "cannot be written", e, hints);
     }
   }
 }

@@ -19,15 +19,10 @@ public record PinnedBuildInputsFile(Path path, Kind kind, boolean strict) {
 
   /// Returns the error for an entry in this file that contradicts the package's source, the user's
   /// settings or the index.
-  public AsamanException invalidPin(String message) {
-    return invalidPin(message, "");
-  }
-
-  /// Returns the error for an invalid entry in this file.
   ///
-  /// @param hint the fix to suggest in case nobody has tampered with the file
-  public AsamanException invalidPin(String message, String hint) {
-    return new AsamanException(new Problem.InvalidPin(this, message, hint));
+  /// @param hints the fixes to suggest in case nobody has tampered with the file
+  public AsamanException invalidPin(String message, Hint... hints) {
+    return new AsamanException(new Problem.InvalidPin(this, message, hints));
   }
 
   /// Infers from this lock's path which requirements file or project folder it was generated from.

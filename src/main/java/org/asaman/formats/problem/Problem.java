@@ -6,8 +6,7 @@ import java.util.Optional;
 /// A structured description of an error, which [ProblemFormatter] turns into text.
 ///
 /// Each case says what failed, where, and how to fix it. Messages are sentence fragments without a
-/// final period. A `hint` may be empty, and a `subject` is the display name of the affected
-/// package.
+/// final period. A `subject` is the display name of the affected package.
 public sealed interface Problem {
 
   /// Returns the error to report when processing a package runs out of memory.
@@ -17,7 +16,7 @@ public sealed interface Problem {
         "is too large to read into memory",
         List.of(),
         "",
-        "do not use it: normal packages are not");
+        Hint.of("do not use it: normal packages are not"));
   }
 
   /// Returns true if the package is not at fault and a retry may succeed, as after a network error.
@@ -41,15 +40,26 @@ public sealed interface Problem {
   }
 
   /// An invalid command line, which results in exit code 2.
-  record Usage(String message, String hint) implements Problem {}
+  record Usage(Message message) implements Problem {
+    public Usage(String summary, Hint... hints) {
+      this(Message.of(summary, hints));
+    }
+  }
 
   /// Invalid content at a position in a file. `line` and `column` are 1-based. Column 0 means the
   /// whole line, and line 0 the whole file.
-  record InvalidInput(String file, int line, int column, String message, String hint)
-      implements Problem {}
+  record InvalidInput(String file, int line, int column, Message message) implements Problem {
+    public InvalidInput(String file, int line, int column, String summary, Hint... hints) {
+      this(file, line, column, Message.of(summary, hints));
+    }
+  }
 
   /// A file or folder that cannot be read or written, or has the wrong type or content.
-  record BadFile(String path, String message, String hint) implements Problem {}
+  record BadFile(String path, Message message) implements Problem {
+    public BadFile(String path, String summary, Hint... hints) {
+      this(path, Message.of(summary, hints));
+    }
+  }
 
   /// A rejected archive. `member` is the offending entry, or empty if the whole archive is invalid.
   record BadArchive(String archive, String member, String message) implements Problem {}
@@ -62,27 +72,36 @@ public sealed interface Problem {
 
   /// An index that is unreachable, rejects a request or sends an invalid response. `url` must not
   /// contain credentials.
-  record IndexFailed(String url, String message, String hint) implements Problem {}
+  record IndexFailed(String url, Message message) implements Problem {
+    public IndexFailed(String url, String summary, Hint... hints) {
+      this(url, Message.of(summary, hints));
+    }
+  }
 
   /// A remote execution server that is unreachable, rejects a request or sends an invalid response.
-  record RemoteFailed(String server, String message, String hint) implements Problem {}
+  record RemoteFailed(String server, Message message) implements Problem {
+    public RemoteFailed(String server, String summary, Hint... hints) {
+      this(server, Message.of(summary, hints));
+    }
+  }
 
   /// No index has a project, version or file that matches the request.
   ///
   /// @param description the missing item
   /// @param location a phrase that follows "not found", such as "in this file"
   /// @param isMissingSdist true if the release exists but has no usable sdist
-  record NotFound(String description, String location, String hint, boolean isMissingSdist)
+  record NotFound(String description, String location, List<Hint> hints, boolean isMissingSdist)
       implements Problem {
     /// The term that error messages use for an sdist.
     public static final String SDIST = "source distribution";
 
-    public NotFound(String description, String location, String hint) {
-      this(description, location, hint, /* isMissingSdist= */ false);
+    public NotFound(String description, String location, Hint... hints) {
+      this(description, location, List.of(hints), /* isMissingSdist= */ false);
     }
 
-    public static NotFound missingSdist(String release, String location, String hint) {
-      return new NotFound(SDIST + " of " + release, location, hint, /* isMissingSdist= */ true);
+    public static NotFound missingSdist(String release, String location, Hint... hints) {
+      return new NotFound(
+          SDIST + " of " + release, location, List.of(hints), /* isMissingSdist= */ true);
     }
   }
 
@@ -90,19 +109,27 @@ public sealed interface Problem {
   record Quarantined(String project, String reason) implements Problem {}
 
   /// A Python interpreter that cannot be used.
-  record BadInterpreter(String path, String message, String hint) implements Problem {}
+  record BadInterpreter(String path, Message message) implements Problem {
+    public BadInterpreter(String path, String summary, Hint... hints) {
+      this(path, Message.of(summary, hints));
+    }
+  }
 
   /// A required external program that is missing or has failed.
-  record BadTool(String tool, String message, String hint) implements Problem {}
+  record BadTool(String tool, Message message) implements Problem {
+    public BadTool(String tool, String summary, Hint... hints) {
+      this(tool, Message.of(summary, hints));
+    }
+  }
 
   /// Build requirements that could not be resolved or installed.
   ///
   /// @param indexUnreachable true if the cause is that no index responded
   record UnresolvedBuildRequirements(
-      String subject, List<String> resolverOutput, String hint, boolean indexUnreachable)
+      String subject, List<String> resolverOutput, List<Hint> hints, boolean indexUnreachable)
       implements Problem {
-    public UnresolvedBuildRequirements(String subject, List<String> resolverOutput, String hint) {
-      this(subject, resolverOutput, hint, /* indexUnreachable= */ false);
+    public UnresolvedBuildRequirements(String subject, List<String> resolverOutput, Hint... hints) {
+      this(subject, resolverOutput, List.of(hints), /* indexUnreachable= */ false);
     }
   }
 
@@ -115,13 +142,18 @@ public sealed interface Problem {
 
   /// A pinned build input, such as a tool version in the build lock, is invalid. It contradicts the
   /// package's source, the user's settings or the package index.
-  ///
-  /// @param hint the fix to suggest; may be empty
-  record InvalidPin(PinnedBuildInputsFile file, String message, String hint) implements Problem {}
+  record InvalidPin(PinnedBuildInputsFile file, Message message) implements Problem {
+    public InvalidPin(PinnedBuildInputsFile file, String summary, Hint... hints) {
+      this(file, Message.of(summary, hints));
+    }
+  }
 
   /// A generated file that is out of date. `differences` lists what regenerating it would change.
-  record Outdated(String file, String message, List<String> differences, String hint)
-      implements Problem {}
+  record Outdated(String file, Message message, List<String> differences) implements Problem {
+    public Outdated(String file, String summary, List<String> differences, Hint... hints) {
+      this(file, Message.of(summary, hints), differences);
+    }
+  }
 
   /// Packages that need each other to build, or one package that needs itself.
   ///
@@ -131,14 +163,13 @@ public sealed interface Problem {
 
   /// A failed build.
   ///
+  /// @param message why the build failed, and how to fix it
   /// @param logExcerpt the log lines that explain the failure
-  /// @param hint one line of advice, optionally followed by lines of suggested settings
   record BuildFailed(
       String subject,
-      String message,
+      Message message,
       List<String> logExcerpt,
       String logPath,
-      String hint,
       Optional<SuggestedBuildSettings> suggestedSettings)
       implements Problem {
     public BuildFailed {
@@ -147,21 +178,21 @@ public sealed interface Problem {
     }
 
     public BuildFailed(
-        String subject, String message, List<String> logExcerpt, String logPath, String hint) {
-      this(subject, message, logExcerpt, logPath, hint, Optional.empty());
+        String subject, String summary, List<String> logExcerpt, String logPath, Hint... hints) {
+      this(subject, Message.of(summary, hints), logExcerpt, logPath, Optional.empty());
     }
   }
 
   /// A sandbox that is unavailable on this machine.
   ///
   /// @param optional true if the build could also run without a sandbox
-  record SandboxUnavailable(String message, String hint, boolean optional) implements Problem {
-    public SandboxUnavailable(String message, String hint) {
-      this(message, hint, /* optional= */ false);
+  record SandboxUnavailable(Message message, boolean optional) implements Problem {
+    public SandboxUnavailable(String summary, Hint... hints) {
+      this(Message.of(summary, hints), /* optional= */ false);
     }
 
-    public static SandboxUnavailable optional(String message, String hint) {
-      return new SandboxUnavailable(message, hint, /* optional= */ true);
+    public static SandboxUnavailable optional(String summary, Hint... hints) {
+      return new SandboxUnavailable(Message.of(summary, hints), /* optional= */ true);
     }
   }
 
@@ -180,7 +211,8 @@ public sealed interface Problem {
   ///
   /// @param summaryLines one line for each failed package
   /// @param command the command to suggest running next; empty if none helps
-  record PackagesFailed(List<Problem> problems, List<String> summaryLines, List<String> command)
+  record PackagesFailed(
+      List<Problem> problems, List<String> summaryLines, Optional<Hint.Command> command)
       implements Problem {}
 
   /// Several problems, reported together.

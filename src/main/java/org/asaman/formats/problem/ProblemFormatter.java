@@ -6,30 +6,52 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Formats a [Problem] for display: one line with the location, message and hint, followed by any
-/// detail lines.
+/// Turns a [Problem] into messages for display, with control characters escaped.
 public final class ProblemFormatter {
   /// Longer lines are truncated, because the names and versions in them come from untrusted input.
   private static final int MAX_LINE_LENGTH = 10_000;
 
+  private static final Hint REBUNDLE_HINT = Hint.command("then run", "asaman", "bundle");
+
   private ProblemFormatter() {}
 
-  /// Returns the first line of the formatted problem, without its details.
+  /// Returns the problem's summary, causes and hints as one line.
   public static String oneLine(Problem problem) {
-    return lines(problem).getFirst();
+    return message(problem).oneLine();
   }
 
-  /// Formats the problem as a self-contained first line followed by details, with control
-  /// characters escaped.
+  /// Formats each of the problem's messages as a self-contained line followed by details.
   public static List<String> lines(Problem problem) {
+    return messages(problem).stream().flatMap(message -> message.lines().stream()).toList();
+  }
+
+  /// Returns the problem's main message. For [Problem.Multiple], that is the first one.
+  public static Message message(Problem problem) {
     return formatUnescaped(problem)
-        .map(line ->
-            DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(line, MAX_LINE_LENGTH)))
-        .toList();
+        .mapText(text ->
+            DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(text, MAX_LINE_LENGTH)));
+  }
+
+  /// Returns one message for each error that the problem contains.
+  public static List<Message> messages(Problem problem) {
+    return flatten(problem).map(ProblemFormatter::message).toList();
+  }
+
+  private static Stream<Problem> flatten(Problem problem) {
+    return switch (problem) {
+      case Problem.Multiple p -> p.problems().stream().flatMap(ProblemFormatter::flatten);
+      case Problem.PackagesFailed p ->
+          Stream.concat(p.problems().stream().flatMap(ProblemFormatter::flatten), Stream.of(p));
+      case Problem.AtLine p ->
+          flatten(p.problem()).map(cause -> new Problem.AtLine(p.file(), p.line(), cause));
+      case Problem.BuildDependencyFailed p ->
+          flatten(p.problem()).map(cause -> new Problem.BuildDependencyFailed(p.subject(), cause));
+      default -> Stream.of(problem);
+    };
   }
 
   /// Returns a short reason for an I/O failure, such as "permission denied".
@@ -45,153 +67,117 @@ public final class ProblemFormatter {
     };
   }
 
-  private static Stream<String> formatUnescaped(Problem problem) {
+  private static Message formatUnescaped(Problem problem) {
     return switch (problem) {
-      case Problem.Usage p -> Stream.of(SecretRedactor.redact(p.message() + hintSuffix(p.hint())));
+      case Problem.Usage p -> p.message().mapText(SecretRedactor::redact);
       case Problem.InvalidInput p ->
-          Stream.of(
-              p.file()
-                  + (p.line() > 0 ? ":" + p.line() : "")
-                  + (p.column() > 0 ? ":" + p.column() : "")
-                  + ": "
-                  + p.message()
-                  + hintSuffix(p.hint()));
-      case Problem.BadFile p -> Stream.of(p.path() + ": " + p.message() + hintSuffix(p.hint()));
-      case Problem.BadArchive p -> Stream.of(memberPrefix(p.archive(), p.member()) + p.message());
-      case Problem.BadWheel p -> Stream.of(memberPrefix(p.wheel(), p.member()) + p.message());
+          p.message()
+              .at(
+                  p.file()
+                      + (p.line() > 0 ? ":" + p.line() : "")
+                      + (p.column() > 0 ? ":" + p.column() : ""));
+      case Problem.BadFile p -> p.message().at(p.path());
+      case Problem.BadArchive p -> Message.of(memberPrefix(p.archive(), p.member()) + p.message());
+      case Problem.BadWheel p -> Message.of(memberPrefix(p.wheel(), p.member()) + p.message());
       case Problem.HashMismatch p ->
-          Stream.of(
-              p.file()
-                  + ": hash mismatch: expected "
-                  + String.join(" or ", p.expected())
-                  + ", got "
-                  + p.actual()
-                  + "; do not use this file: it is not the one that is listed");
-      case Problem.IndexFailed p -> Stream.of(p.url() + ": " + p.message() + hintSuffix(p.hint()));
-      case Problem.RemoteFailed p ->
-          Stream.of(p.server() + ": " + p.message() + hintSuffix(p.hint()));
+          Message.of(p.file() + ": hash mismatch")
+              .withCause("expected " + String.join(" or ", p.expected()) + ", got " + p.actual())
+              .withHints(Hint.of("do not use this file: it is not the one that is listed"));
+      case Problem.IndexFailed p -> p.message().at(p.url());
+      case Problem.RemoteFailed p -> p.message().at(p.server());
       case Problem.NotFound p ->
-          Stream.of(p.description() + ": not found " + p.location() + hintSuffix(p.hint()));
+          Message.of(p.description() + ": not found " + p.location()).withHints(p.hints());
       case Problem.Quarantined p ->
-          Stream.of(
+          Message.of(
               p.project()
                   + ": is quarantined by the index"
                   + (p.reason().isEmpty()
                       ? ""
-                      : " (" + DisplayTextSanitizer.truncate(p.reason(), 500) + ")")
-                  + hintSuffix("do not install it"));
-      case Problem.BadInterpreter p ->
-          Stream.of(p.path() + ": " + p.message() + hintSuffix(p.hint()));
-      case Problem.BadTool p -> Stream.of(p.tool() + ": " + p.message() + hintSuffix(p.hint()));
+                      : " (" + DisplayTextSanitizer.truncate(p.reason(), 500) + ")"),
+              Hint.of("do not install it"));
+      case Problem.BadInterpreter p -> p.message().at(p.path());
+      case Problem.BadTool p -> p.message().at(p.tool());
       case Problem.UnresolvedBuildRequirements p ->
-          withDetails(
-              p.subject() + ": cannot install its build tools" + hintSuffix(p.hint()),
-              p.resolverOutput());
+          Message.of(p.subject() + ": cannot install its build tools")
+              .withOutput(p.resolverOutput())
+              .withHints(p.hints());
       case Problem.StaleLock p ->
-          Stream.of(
-              p.lock().path()
-                  + ": is out of date: "
-                  + p.message()
-                  + "; check what changed, then "
-                  + staleLockHint(p));
+          Message.of(p.lock().path() + ": is out of date")
+              .withCause(p.message())
+              .withHints(staleLockHints(p));
       case Problem.InvalidPin p ->
-          Stream.of(
-              p.file().path()
-                  + ": "
-                  + p.message()
-                  + hintSuffix(
-                      (p.hint().isEmpty() ? "" : p.hint() + ", or ") + invalidPinHint(p.file())));
-      case Problem.Outdated p ->
-          withDetails(p.file() + ": " + p.message() + hintSuffix(p.hint()), p.differences());
+          p.message().at(p.file().path()).withHints(invalidPinHints(p.file()));
+      case Problem.Outdated p -> p.message().at(p.file()).withOutput(p.differences());
       case Problem.DependencyCycle p -> {
         boolean isSelfCycle = p.packages().size() == 1;
-        yield Stream.of(
+        yield Message.of(
             String.join(" and ", p.packages())
                 + (isSelfCycle ? " needs itself" : " need each other")
-                + " to be built; take "
-                + (isSelfCycle ? "it" : "one of them")
-                + " as a wheel first, such as with --seed "
-                + p.suggestedSeed());
+                + " to be built",
+            Hint.of(
+                "take "
+                    + (isSelfCycle ? "it" : "one of them")
+                    + " as a wheel first, such as with --seed "
+                    + p.suggestedSeed()));
       }
-      case Problem.BuildFailed p -> {
-        List<String> hintLines = p.hint().lines().toList();
-        yield Stream.of(
-                Stream.of(
-                    p.subject()
-                        + ": "
-                        + p.message()
-                        + hintSuffix(hintLines.isEmpty() ? "" : hintLines.get(0))),
-                hintLines.stream().skip(1).map(line -> "  " + line),
-                p.logExcerpt().stream().map(line -> "  | " + line),
-                Stream.of("  log: " + p.logPath()).filter(_ -> !p.logPath().isEmpty()))
-            .flatMap(lines -> lines);
-      }
+      case Problem.BuildFailed p ->
+          Message.of("cannot build " + p.subject())
+              .withCause(p.message())
+              .withOutput(p.logExcerpt())
+              .withDetails(p.logPath().isEmpty() ? List.of() : List.of("log: " + p.logPath()));
       case Problem.Bug p ->
-          Stream.of(
+          Message.of(
               p.subject() + ": a bug in asaman (" + p.cause().getClass().getSimpleName() + ")");
       case Problem.SandboxUnavailable p ->
-          Stream.of(
-              p.message()
-                  + hintSuffix(p.hint())
-                  + (p.optional()
-                      ? (p.hint().isEmpty() ? "; " : ", or ")
-                          + "pass --sandbox none to build without protection"
-                      : ""));
-      case Problem.AtLine p ->
-          mapFirstLine(p.problem(), firstLine -> p.file() + ":" + p.line() + ": " + firstLine);
-      case Problem.BuildDependencyFailed p ->
-          mapFirstLine(
-              p.problem(),
-              firstLine ->
-                  (firstLine.startsWith(p.subject()) ? "" : p.subject() + ": ")
-                      + firstLine
-                      + " (other packages need it to build)");
+          p.optional()
+              ? p.message().withHints(Hint.of("pass --sandbox none to build without protection"))
+              : p.message();
+      case Problem.AtLine p -> formatUnescaped(p.problem()).at(p.file() + ":" + p.line());
+      case Problem.BuildDependencyFailed p -> {
+        Message cause = formatUnescaped(p.problem());
+        Message message = cause.withSummary(cause.summary() + " (other packages need it to build)");
+        yield cause.summary().contains(p.subject()) ? message : message.at(p.subject());
+      }
       case Problem.PackagesFailed p ->
-          Stream.concat(
-              Stream.of(pluralize(p.summaryLines().size(), "package") + " failed"),
-              p.summaryLines().stream().map("  "::concat));
-      case Problem.Multiple p -> p.problems().stream().flatMap(ProblemFormatter::formatUnescaped);
+          Message.of(pluralize(p.summaryLines().size(), "package") + " failed")
+              .withDetails(p.summaryLines())
+              .withHints(p.command().stream().toArray(Hint[]::new));
+      case Problem.Multiple p -> formatUnescaped(p.problems().getFirst());
     };
-  }
-
-  private static Stream<String> withDetails(String firstLine, List<String> details) {
-    return Stream.concat(Stream.of(firstLine), details.stream().map(line -> "  | " + line));
-  }
-
-  private static Stream<String> mapFirstLine(Problem problem, UnaryOperator<String> mapper) {
-    List<String> lines = formatUnescaped(problem).toList();
-    return Stream.concat(Stream.of(mapper.apply(lines.getFirst())), lines.stream().skip(1));
   }
 
   private static String memberPrefix(String archive, String member) {
     return archive + (member.isEmpty() ? ": " : ": member '" + member + "': ");
   }
 
-  private static String hintSuffix(String hint) {
-    return hint.isEmpty() ? "" : "; " + hint;
-  }
-
-  private static String staleLockHint(Problem.StaleLock problem) {
-    String advice =
-        "run asaman lock "
-            + (problem.projectToUpgrade().isEmpty()
-                ? ""
-                : "--upgrade " + problem.projectToUpgrade() + " ");
-    return switch (problem.lock().kind()) {
-      case PROJECT_LOCK -> "run asaman lock " + problem.lock().inputPath();
-      case REQUIREMENTS_LOCK -> advice + problem.lock().inputPath();
-      case BUNDLE -> advice + "and asaman bundle";
-      case RECORD_OR_RECIPE -> "make this file again";
+  private static List<Hint> staleLockHints(Problem.StaleLock problem) {
+    PinnedBuildInputsFile lock = problem.lock();
+    List<String> command = new ArrayList<>(List.of("asaman", "lock"));
+    if (!problem.projectToUpgrade().isEmpty()
+        && lock.kind() != PinnedBuildInputsFile.Kind.PROJECT_LOCK) {
+      command.addAll(List.of("--upgrade", problem.projectToUpgrade()));
+    }
+    String advice = "check what changed, then run";
+    return switch (lock.kind()) {
+      case PROJECT_LOCK, REQUIREMENTS_LOCK -> {
+        command.add(lock.inputPath());
+        yield List.of(Hint.command(advice, command));
+      }
+      case BUNDLE -> List.of(Hint.command(advice, command), REBUNDLE_HINT);
+      case RECORD_OR_RECIPE -> List.of(Hint.of("check what changed, then make this file again"));
     };
   }
 
-  private static String invalidPinHint(PinnedBuildInputsFile file) {
-    String advice = "see who changed it, then run asaman lock --upgrade";
+  private static List<Hint> invalidPinHints(PinnedBuildInputsFile file) {
+    String advice = "see who changed it, then run";
+    Hint upgradeHint = Hint.command(advice, "asaman", "lock", "--upgrade");
     return switch (file.kind()) {
-      case PROJECT_LOCK -> advice + " " + file.path().resolveSibling(".");
-      case REQUIREMENTS_LOCK -> advice;
-      case BUNDLE -> advice + " and asaman bundle";
-      case RECORD_OR_RECIPE -> "do not use its wheel";
+      case PROJECT_LOCK ->
+          List.of(
+              Hint.command(advice, "asaman", "lock", "--upgrade", file.path().resolveSibling(".")));
+      case REQUIREMENTS_LOCK -> List.of(upgradeHint);
+      case BUNDLE -> List.of(upgradeHint, REBUNDLE_HINT);
+      case RECORD_OR_RECIPE -> List.of(Hint.of("do not use its wheel"));
     };
   }
 

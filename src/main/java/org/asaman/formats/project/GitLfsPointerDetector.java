@@ -2,6 +2,7 @@ package org.asaman.formats.project;
 
 import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// Detects Git LFS pointers: the small placeholder files that git checks out when LFS is not
@@ -26,6 +27,6 @@ public final class GitLfsPointerDetector {
     return new Problem.BadFile(
         file.toString(),
         "is a pointer of Git LFS, and not the wheel",
-        "run git lfs pull, or give actions/checkout the input lfs: true");
+        Hint.of("run git lfs pull, or give actions/checkout the input lfs: true"));
   }
 }

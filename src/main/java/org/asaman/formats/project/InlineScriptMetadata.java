@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -26,7 +27,8 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
   /// block in its first MiB. Throws if the block is malformed.
   public static Optional<InlineScriptMetadata> read(Path file) {
     if (Files.isSymbolicLink(file) && Files.notExists(file)) {
-      throw AsamanException.badFile(file, "is a link to a missing file", "restore the script");
+      throw AsamanException.badFile(
+          file, "is a link to a missing file", Hint.of("restore the script"));
     }
     List<String> lines = ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES).lines().toList();
     // Also find the metadata block in a UTF-16 script, so that the wrong encoding is reported
@@ -48,7 +50,7 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
           file,
           bodyStart,
           "the block of metadata has a malformed start",
-          "write exactly '# /// script', in UTF-8");
+          Hint.of("write exactly '# /// script', in UTF-8"));
     }
     List<String> commentLines =
         lines.stream()
@@ -61,11 +63,11 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
           file,
           bodyStart,
           "the block of metadata is not closed",
-          "start each of its lines with '# ', and end it with exactly '# ///'");
+          Hint.of("start each of its lines with '# ', and end it with exactly '# ///'"));
     }
     if (blockStarts.length > 1 && lines.lastIndexOf("# ///") > blockStarts[1]) {
       throw errorAt(
-          file, blockStarts[1] + 1, "there is a second block of metadata", "join the two");
+          file, blockStarts[1] + 1, "there is a second block of metadata", Hint.of("join the two"));
     }
     rejectStraySettings(file, lines.subList(0, bodyStart), 0);
     rejectStraySettings(file, lines, bodyStart + bodyLength);
@@ -76,7 +78,7 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
             .map(line -> line.replaceFirst("^# ?", ""))
             .collect(Collectors.joining("\n", "\n".repeat(bodyStart), "\n"));
     return Optional.of(
-        new InlineScriptMetadata(file, TomlTableReader.parse(file.toString(), toml, "")));
+        new InlineScriptMetadata(file, TomlTableReader.parse(file.toString(), toml)));
   }
 
   private static void rejectStraySettings(Path file, List<String> lines, int startIndex) {
@@ -86,13 +88,13 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
             file,
             i + 1,
             "these settings are outside the block of metadata",
-            "put them between '# /// script' and '# ///'");
+            Hint.of("put them between '# /// script' and '# ///'"));
       }
     }
   }
 
-  private static AsamanException errorAt(Path file, int line, String message, String hint) {
-    return new AsamanException(new Problem.InvalidInput(file.toString(), line, 0, message, hint));
+  private static AsamanException errorAt(Path file, int line, String message, Hint... hints) {
+    return new AsamanException(new Problem.InvalidInput(file.toString(), line, 0, message, hints));
   }
 
   /// Reads the script that a lock belongs to, such as `tool.py` for `tool.py.lock`.

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -34,7 +35,8 @@ public final class ProjectDependencyFiles {
       throw AsamanException.badFile(
           input,
           "is in a format of conda or pixi, which asaman does not read",
-          "for its packages from an index, run in that environment: pip freeze | grep == | asaman verify -");
+          Hint.of(
+              "for its packages from an index, run in that environment: pip freeze | grep == | asaman verify -"));
     }
     Path lock = input.resolveSibling(name + InlineScriptMetadata.LOCK_SUFFIX);
     if (!name.endsWith(".py") && InlineScriptMetadata.read(input).isEmpty()) {
@@ -45,8 +47,8 @@ public final class ProjectDependencyFiles {
           input,
           "is a script, and " + lock + " is missing",
           InlineScriptMetadata.read(input).isPresent()
-              ? "run uv lock --script " + input
-              : "name a lock or requirements file");
+              ? Hint.of("run uv lock --script " + input)
+              : Hint.of("name a lock or requirements file"));
     }
     return lock;
   }

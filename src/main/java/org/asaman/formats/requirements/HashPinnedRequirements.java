@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// A requirements file with hashes, normalized for comparison. Two files are equal if they differ
@@ -36,18 +37,18 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
   /// Reads a requirements file in the encoding given by its byte order mark, or else as UTF-8.
   /// Ignores declarations such as `# coding: shift_jis`, because Java might decode the text
   /// differently from pip.
-  public static String readText(Path file, String hint) {
+  public static String readText(Path file, Hint... hints) {
     try {
       if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInputBuffer.MAX_BYTES) {
         throw AsamanException.badFile(
-            file, "is no file of at most " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB", hint);
+            file, "is no file of at most " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB", hints);
       }
       return RequirementsFileDecoder.decode(
           FileAccessTracker.read(file, PipedInputBuffer.MAX_BYTES), _ -> UTF_8);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(file, String.valueOf(e.getMessage()), hint);
+      throw AsamanException.badFile(file, String.valueOf(e.getMessage()), hints);
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Parses a requirement that names a project, a URL or a local file, following pip's rules. Rejects
@@ -25,8 +26,8 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
   private static final Set<String> ARCHIVE_SCHEMES = Set.of("http", "https", "file", "ftp");
   private static final Set<String> VCS_SCHEMES = Set.of("git", "hg", "bzr", "svn", "ssh", "sftp");
   private static final Pattern HASH_ALGORITHM_PATTERN = Pattern.compile("md5|sha[0-9]+");
-  private static final String USE_RELEASE_HINT =
-      "name a release (NAME==VERSION) or an archive with its hash";
+  private static final Hint USE_RELEASE_HINT =
+      Hint.of("name a release (NAME==VERSION) or an archive with its hash");
 
   RequirementTarget parse(String text) {
     String separator = isUrl(text) ? "; " : ";";
@@ -87,7 +88,8 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       if (atSign >= 0 && !looksLikePath(text.substring(0, atSign))) {
         return Optional.empty();
       }
-      throw origin.error("no such file: '" + name + "'", "paths are relative to where asaman runs");
+      throw origin.error(
+          "no such file: '" + name + "'", Hint.of("paths are relative to where asaman runs"));
     }
     SortedSet<String> extras =
         hasExtras
@@ -125,18 +127,19 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
               .orElseThrow(() ->
                   origin.error(
                       "a checkout from version control can change at any time",
-                      "pin a whole git commit (@HASH), or " + USE_RELEASE_HINT));
+                      Hint.of("pin a whole git commit (@HASH), or " + USE_RELEASE_HINT.oneLine())));
       return new RequirementTarget.Git(
           name.orElseGet(() ->
               UrlOrPathRequirement.parse(text, /* editable= */ false)
                   .flatMap(UrlOrPathRequirement::name)
-                  .orElseThrow(() -> origin.error("names no project", "write NAME @ URL"))),
+                  .orElseThrow(
+                      () -> origin.error("names no project", Hint.of("write NAME @ URL")))),
           Optional.empty(),
           marker,
           source);
     }
     if (!ARCHIVE_SCHEMES.contains(scheme) || scheme.equals("ftp")) {
-      throw origin.error("only http, https and file URLs are taken", "");
+      throw origin.error("only http, https and file URLs are taken");
     }
     int fragmentStart = text.indexOf('#');
     Optional<ProjectName> eggName =
@@ -161,7 +164,7 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       throw folderError(path.toString());
     }
     if (!FileAccessTracker.isRegularFile(path)) {
-      throw origin.error("no such file: '" + path + "'", "");
+      throw origin.error("no such file: '" + path + "'");
     }
     return new RequirementTarget.ArchivePath(project, extras, path, marker);
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Buffers requirements and lock files that come from standard input or a pipe.
@@ -69,7 +70,9 @@ public final class PipedInputBuffer {
     byte[] content = CAPTURED_CONTENT.get(path);
     if (content != null && content.length > MAX_BYTES) {
       throw AsamanException.badFile(
-          path, "is larger than " + (MAX_BYTES >> 20) + " MiB", "save it, and name the file");
+          path,
+          "is larger than " + (MAX_BYTES >> 20) + " MiB",
+          Hint.of("save it, and name the file"));
     }
     return Optional.ofNullable(content).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// A requirement from a requirements file or a lock file, with its location, hashes and options.
@@ -45,7 +46,7 @@ public record RequirementLine(
   public boolean appliesTo(Map<String, String> markerEnvironment) {
     return ExceptionTranslator.parse(
         () -> target.marker().map(marker -> marker.evaluate(markerEnvironment)).orElse(true),
-        reason -> origin.error(reason, ""));
+        reason -> origin.error(reason));
   }
 
   /// Returns true if the requirement should have a hash but has none. Git URLs and unbuildable
@@ -120,7 +121,7 @@ public record RequirementLine(
       return Optional.of(
           origin.problem(
               "'" + archiveName.get() + "' is not an archive that can be read",
-              "its name must end in .tar.gz, .tgz, .tar.bz2, .tar.xz or .zip"));
+              Hint.of("its name must end in .tar.gz, .tgz, .tar.bz2, .tar.xz or .zip")));
     }
     if (hashesRequired
         && target instanceof RequirementTarget.Named(Requirement requirement)
@@ -128,13 +129,14 @@ public record RequirementLine(
       return Optional.of(
           origin.problem(
               "'" + requirement.name() + "' has no single version",
-              "pin it with ==, or use --no-hash"));
+              Hint.of("pin it with ==, or use --no-hash")));
     }
     if (hashesRequired && lacksHash()) {
       return Optional.of(
           origin.problem(
               "'" + target + "' has no hash",
-              "add --hash=sha256:HASH (pip-compile --generate-hashes does), or use --no-hash"));
+              Hint.of(
+                  "add --hash=sha256:HASH (pip-compile --generate-hashes does), or use --no-hash")));
     }
     return Optional.empty();
   }
@@ -159,7 +161,7 @@ public record RequirementLine(
       if (mergedHashes.isEmpty()) {
         throw origin.error(
             "none of the hashes of '" + target + "' is among those of its constraint",
-            "see " + constraintOrigin);
+            Hint.of("see " + constraintOrigin));
       }
     }
     return new RequirementLine(

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// The package that a requirement refers to, such as a project on an index, an archive or a Git
@@ -116,7 +117,7 @@ public sealed interface RequirementTarget {
     default Problem toProblem(LineLocation origin) {
       return origin.problem(
           "'" + this + "' is not from an index, a source archive or a pinned git commit",
-          "lock one of these instead, or build its folder with asaman build FOLDER");
+          Hint.of("lock one of these instead, or build its folder with asaman build FOLDER"));
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -108,12 +109,13 @@ public record RequirementsReader(
     private void parseFile(Path file, LineLocation includedFrom, boolean isConstraint) {
       Path absolutePath = file.toAbsolutePath().normalize();
       if (includeStack.contains(absolutePath)) {
-        problems.add(includedFrom.problem("'" + file + "' includes itself", "remove the line"));
+        problems.add(
+            includedFrom.problem("'" + file + "' includes itself", Hint.of("remove the line")));
         return;
       }
       files.add(file);
       if (files.size() > MAX_INCLUDED_FILES) {
-        throw includedFrom.error("more than " + MAX_INCLUDED_FILES + " files are included", "");
+        throw includedFrom.error("more than " + MAX_INCLUDED_FILES + " files are included");
       }
       includeStack.push(absolutePath);
       try {
@@ -121,11 +123,12 @@ public record RequirementsReader(
       } catch (IOException e) {
         problems.add(
             includedFrom.line() == 0
-                ? new Problem.BadFile(file.toString(), describeReadFailure(file), "")
-                : includedFrom.problem("'" + file + "': " + describeReadFailure(file), ""));
+                ? new Problem.BadFile(file.toString(), describeReadFailure(file))
+                : includedFrom.problem("'" + file + "': " + describeReadFailure(file)));
       } catch (IllegalArgumentException e) {
         LineLocation fileLocation = new LineLocation(file.toString(), 0);
-        problems.add(fileLocation.problem(String.valueOf(e.getMessage()), "save it as UTF-8"));
+        problems.add(
+            fileLocation.problem(String.valueOf(e.getMessage()), Hint.of("save it as UTF-8")));
       }
       includeStack.pop();
     }
@@ -144,7 +147,7 @@ public record RequirementsReader(
           recordInvalidLine(line, origin, e.problem(), isConstraint);
         } catch (IllegalArgumentException e) {
           String reason = redactMessage(String.valueOf(e.getMessage()), line);
-          recordInvalidLine(line, origin, origin.problem(reason, ""), isConstraint);
+          recordInvalidLine(line, origin, origin.problem(reason), isConstraint);
           if (!PINNED_NAME_PATTERN.matcher(line.expandedText()).lookingAt()
               && !line.expandedText().startsWith("--")) {
             unrecognizedLines.add(
@@ -159,7 +162,7 @@ public record RequirementsReader(
             new Problem.BadFile(
                 file.toString(),
                 "is not a requirements file (" + unrecognizedLines.getFirst() + ")",
-                "name one, or a lock file under its usual name, such as uv.lock"));
+                Hint.of("name one, or a lock file under its usual name, such as uv.lock")));
       }
     }
 
@@ -234,7 +237,7 @@ public record RequirementsReader(
       if (hasOption(options, PipOption.EDITABLE)) {
         throw origin.error(
             "an editable requirement cannot be built reproducibly",
-            "name a release (NAME==VERSION) or an archive with its hash");
+            Hint.of("name a release (NAME==VERSION) or an archive with its hash"));
       }
       if (!requirement.isEmpty()) {
         RequirementLine requirementLine = parseRequirement(requirement, options, origin);
@@ -299,7 +302,7 @@ public record RequirementsReader(
 
     private void parseInclude(List<PipOption.Occurrence> options, LineLocation origin, Path file) {
       if (options.size() > 1) {
-        throw origin.error("-r and -c stand alone on their line", "split the line");
+        throw origin.error("-r and -c stand alone on their line", Hint.of("split the line"));
       }
       PipOption.Occurrence include = options.getFirst();
       parseFile(
@@ -312,7 +315,7 @@ public record RequirementsReader(
       if (HTTP_URL_PATTERN.matcher(name).matches()) {
         throw origin.error(
             "a requirements file is not read from the network: it can change",
-            "download it and name the file");
+            Hint.of("download it and name the file"));
       }
       try {
         return name.toLowerCase(Locale.ROOT).startsWith("file:")
@@ -349,13 +352,14 @@ public record RequirementsReader(
     options
         .findFirst()
         .ifPresent(occurrence -> {
-          throw origin.error("'" + occurrence.option() + "' " + reason, "");
+          throw origin.error("'" + occurrence.option() + "' " + reason);
         });
   }
 
   private static RequirementLine requireValidConstraint(RequirementLine line) {
     if (!(line.target() instanceof RequirementTarget.Named) || !line.target().extras().isEmpty()) {
-      throw line.origin().error("a constraint has no extras and no URL", "write NAME==VERSION");
+      throw line.origin()
+          .error("a constraint has no extras and no URL", Hint.of("write NAME==VERSION"));
     }
     return line;
   }

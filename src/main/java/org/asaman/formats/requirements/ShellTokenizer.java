@@ -3,8 +3,8 @@ package org.asaman.formats.requirements;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits and quotes arguments as a POSIX shell does. Supports only quotes and backslash escapes,
-/// with no expansion.
+/// Splits arguments as a POSIX shell does. Supports only quotes and backslash escapes, with no
+/// expansion.
 public final class ShellTokenizer {
   private static final char NO_QUOTE = 0;
 
@@ -48,15 +48,5 @@ public final class ShellTokenizer {
       tokens.add(token.toString());
     }
     return tokens;
-  }
-
-  /// Quotes an argument for a POSIX shell if it contains special characters.
-  public static String quote(Object argument) {
-    String text = argument.toString();
-    return text.matches("[\\w./:=+@%-]+") ? text : singleQuote(text);
-  }
-
-  public static String singleQuote(String text) {
-    return "'" + text.replace("'", "'\\''") + "'";
   }
 }

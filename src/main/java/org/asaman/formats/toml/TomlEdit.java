@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.tomlj.MutableTomlArray;
 import org.tomlj.MutableTomlTable;
@@ -47,7 +48,7 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   }
 
   public String applyTo(Path file, String text) {
-    TomlTableReader parent = TomlTableReader.parse(file.toString(), text, "correct it");
+    TomlTableReader parent = TomlTableReader.parse(file.toString(), text, Hint.of("correct it"));
     for (String key : tablePath) {
       parent = parent.tableOrEmpty(key); // Throws if the value is not a table.
     }

@@ -31,6 +31,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.requirements.Hash;
@@ -82,68 +83,68 @@ public final class TomlTableReader {
 
   /// Parses a file of at most `maxBytes` and returns its root table.
   ///
-  /// @param hint the advice to print if the file cannot be read or parsed
-  public static TomlTableReader read(Path file, long maxBytes, String hint) {
-    String text = readText(file, maxBytes, hint);
+  /// @param hints the advice to print if the file cannot be read or parsed
+  public static TomlTableReader read(Path file, long maxBytes, Hint... hints) {
+    String text = readText(file, maxBytes, hints);
     TomlTableReader root =
         FileAccessTracker.parseCached(
-            file, TomlTableReader.class, () -> parse(file.toString(), text, hint));
+            file, TomlTableReader.class, () -> parse(file.toString(), text, hints));
     return new TomlTableReader(file.toString(), root.collapser, root.table, root.position);
   }
 
   /// Reads a UTF-8 file of at most `maxBytes` without parsing it.
-  public static String readText(Path file, long maxBytes, String hint) {
+  public static String readText(Path file, long maxBytes, Hint... hints) {
     try {
       if (!Files.isRegularFile(file)) {
         throw AsamanException.badFile(
-            file, Files.exists(file) ? "is not a file" : "not found", hint);
+            file, Files.exists(file) ? "is not a file" : "not found", hints);
       }
       if (Files.size(file) > maxBytes) {
-        throw AsamanException.badFile(file, "is larger than " + (maxBytes >> 20) + " MiB", hint);
+        throw AsamanException.badFile(file, "is larger than " + (maxBytes >> 20) + " MiB", hints);
       }
       return UTF_8
           .newDecoder()
           .decode(ByteBuffer.wrap(FileAccessTracker.read(file, (int) maxBytes)))
           .toString();
     } catch (CharacterCodingException _) {
-      throw AsamanException.badFile(file, "is not UTF-8", hint);
+      throw AsamanException.badFile(file, "is not UTF-8", hints);
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be read", e, hint);
+      throw AsamanException.badFile(file, "cannot be read", e, hints);
     }
   }
 
   /// Parses a TOML settings file of at most `maxBytes`, and returns its root table.
   public static TomlTableReader readSettings(Path file, long maxBytes) {
-    return read(file, maxBytes, "");
+    return read(file, maxBytes);
   }
 
   /// Parses `text` and returns its root table. Errors report `file` as their location.
-  public static TomlTableReader parse(String file, String text, String hint) {
-    return parse(file, text, hint, TomlTableReader::truncateAfterSyntaxError);
+  public static TomlTableReader parse(String file, String text, Hint... hints) {
+    return parse(file, text, TomlTableReader::truncateAfterSyntaxError, hints);
   }
 
   /// Parses a lock file of the user's own project, such as `uv.lock`. To save time, this skips the
   /// preliminary syntax check that [#parse] does. As a result, a malformed file can take very long
   /// to fail.
-  public static TomlTableReader parseLock(String file, String text, String hint) {
-    return parse(file, text, hint, UnaryOperator.identity());
+  public static TomlTableReader parseLock(String file, String text, Hint... hints) {
+    return parse(file, text, UnaryOperator.identity(), hints);
   }
 
   private static TomlTableReader parse(
-      String file, String text, String hint, UnaryOperator<String> truncator) {
+      String file, String text, UnaryOperator<String> truncator, Hint... hints) {
     TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
     TomlParseResult result;
     try {
       result = Toml.parse(truncator.apply(collapser.text()), TomlVersion.V1_1_0);
     } catch (RuntimeException e) {
       // tomlj 2.2 crashes on `[{ a = 1,]` followed by another table.
-      throw AsamanException.badFile(file, "is not TOML: a bracket or brace is not closed", hint);
+      throw AsamanException.badFile(file, "is not TOML: a bracket or brace is not closed", hints);
     }
     TomlTableReader root = new TomlTableReader(file, collapser, result, FILE_START);
     if (result.hasErrors()) {
       TomlParseError error = result.errors().getFirst();
       String message = String.valueOf(error.getMessage()).replaceAll("\\s+", " ");
-      throw root.error(error.position(), root.restoreLineNumbers(message), hint);
+      throw root.error(error.position(), root.restoreLineNumbers(message), hints);
     }
     return root;
   }
@@ -181,7 +182,7 @@ public final class TomlTableReader {
       return new TomlTableReader(
           file, collapser, Toml.parse(collapser.text(), TomlVersion.V1_1_0), FILE_START);
     } catch (RuntimeException _) {
-      return parse(file, "", "");
+      return parse(file, "");
     }
   }
 
@@ -295,29 +296,32 @@ public final class TomlTableReader {
   /// Throws if the table has an unknown key, and suggests a similar allowed key if there is one.
   ///
   /// @param allowedKeys the allowed keys, separated by spaces
-  /// @param hint the advice if no key is similar; if empty, the error lists the allowed keys
-  public void rejectUnknownKeys(String allowedKeys, String hint) {
+  /// @param hints the advice if no key is similar; if empty, the error lists the allowed keys
+  public void rejectUnknownKeys(String allowedKeys, Hint... hints) {
     List<String> keys = Stream.of(allowedKeys.split(" ")).sorted().toList();
     for (String key : table.keySet()) {
       if (!keys.contains(key)) {
-        String effectiveHint =
-            SpellingSuggester.suggest(key, keys)
-                .map(suggestion -> "use '" + suggestion + "'")
-                .orElse(hint.isEmpty() ? "known are " + String.join(", ", keys) : hint);
-        throw error(key, "unknown key '" + key + "'", effectiveHint);
+        String message = "unknown key '" + key + "'";
+        Optional<String> suggestion = SpellingSuggester.suggest(key, keys);
+        if (suggestion.isPresent()) {
+          throw error(key, message, Hint.of("use '" + suggestion.get() + "'"));
+        }
+        throw hints.length == 0
+            ? error(key, message, Hint.of("known are " + String.join(", ", keys)))
+            : error(key, message, hints);
       }
     }
   }
 
   /// Returns an error that points to `key`, or to this table if the key is missing.
-  public AsamanException error(String key, String message, String hint) {
-    return error(positionOf(key), message, hint);
+  public AsamanException error(String key, String message, Hint... hints) {
+    return error(positionOf(key), message, hints);
   }
 
-  private AsamanException error(TomlPosition errorPosition, String message, String hint) {
+  private AsamanException error(TomlPosition errorPosition, String message, Hint... hints) {
     int line = collapser.originalLine(errorPosition.line());
     return new AsamanException(
-        new Problem.InvalidInput(file, line, errorPosition.column(), message, hint));
+        new Problem.InvalidInput(file, line, errorPosition.column(), message, hints));
   }
 
   public String string(String key) {
@@ -344,7 +348,7 @@ public final class TomlTableReader {
     try {
       return parser.apply(text);
     } catch (IllegalArgumentException e) {
-      throw error(key, "'" + key + "': " + e.getMessage(), "");
+      throw error(key, "'" + key + "': " + e.getMessage());
     }
   }
 
@@ -511,7 +515,7 @@ public final class TomlTableReader {
             TomlPosition elementPosition =
                 Objects.requireNonNullElse(array.inputPositionOf(i), position);
             if (!type.isInstance(array.get(i))) {
-              throw error(elementPosition, "'" + key + "' must hold " + typeDescription, "");
+              throw error(elementPosition, "'" + key + "' must hold " + typeDescription);
             }
             elements.add(reader.apply(type.cast(array.get(i)), elementPosition));
           }
@@ -531,11 +535,11 @@ public final class TomlTableReader {
   }
 
   private AsamanException typeError(String key, String typeDescription) {
-    return error(key, "'" + key + "' must be " + typeDescription, "");
+    return error(key, "'" + key + "' must be " + typeDescription);
   }
 
   private <T> T requirePresent(String key, Optional<T> value) {
-    return value.orElseThrow(() -> error(key, "has no '" + key + "'", ""));
+    return value.orElseThrow(() -> error(key, "has no '" + key + "'"));
   }
 
   /// Returns the position of `key`, falling back to the position of this table.

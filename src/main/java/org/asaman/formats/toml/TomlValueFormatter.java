@@ -16,6 +16,23 @@ public final class TomlValueFormatter {
 
   private TomlValueFormatter() {}
 
+  /// Formats a boolean, number, collection or map on one line. Any other value becomes a string.
+  public static String value(Object value) {
+    return switch (value) {
+      case Boolean _, Number _ -> value.toString();
+      case Collection<?> elements ->
+          elements.stream()
+              .map(TomlValueFormatter::value)
+              .collect(Collectors.joining(", ", "[", "]"));
+      case Map<?, ?> table -> {
+        Map<String, String> entries = new TreeMap<>();
+        table.forEach((key, entry) -> entries.put(key.toString(), value(entry)));
+        yield inlineTable(entries);
+      }
+      default -> printableString(value.toString());
+    };
+  }
+
   /// Formats `value.toString()` as a single-line TOML basic string.
   public static String string(Object value) {
     StringBuilder text = new StringBuilder("\"");

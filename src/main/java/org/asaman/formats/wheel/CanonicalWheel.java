@@ -77,7 +77,7 @@ public record CanonicalWheel(Path file, Digest digest, List<WheelNormalizationNo
         Files.deleteIfExists(tempFile);
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "");
+      throw AsamanException.badFile(file, "cannot be written", e);
     }
   }
 

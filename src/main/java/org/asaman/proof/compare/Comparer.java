@@ -8,6 +8,7 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.proof.model.Difference;
@@ -63,14 +64,14 @@ public record Comparer(boolean functions) {
             && !(ArchiveFileExtensions.isSdist(leftName)
                 && ArchiveFileExtensions.isSdist(rightName)),
         left + " and " + right + " are neither two wheels nor two sdists by their names",
-        "name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip");
+        Hint.of("name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip"));
     return wheels;
   }
 
   private static Digest digest(Path file) {
     if (!Files.isRegularFile(file)) {
       String what = Files.exists(file) ? "is not a file" : "not found";
-      throw AsamanException.badFile(file, what, "");
+      throw AsamanException.badFile(file, what);
     }
     return ExceptionTranslator.read(file, () -> Digest.ofFile(file));
   }
@@ -81,7 +82,7 @@ public record Comparer(boolean functions) {
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.BadArchive(String _, String member, String what)) {
         String where = member.isEmpty() ? "" : "member '" + member + "' ";
-        throw AsamanException.badFile(file, "cannot be read: " + where + what, "");
+        throw AsamanException.badFile(file, "cannot be read: " + where + what);
       }
       throw e;
     }

@@ -19,6 +19,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.resource.ClasspathResources;
 
@@ -125,7 +126,8 @@ public final class EvidenceArchive {
       CanonicalZipWriter.write(whole, items, epochSecond);
       AtomicFile.write(target, out -> Files.copy(whole, out));
     } catch (IOException e) {
-      throw AsamanException.badFile(target, "cannot be written", e, "name another file with -o");
+      throw AsamanException.badFile(
+          target, "cannot be written", e, Hint.of("name another file with -o"));
     }
   }
 }

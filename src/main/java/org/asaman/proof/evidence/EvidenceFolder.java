@@ -14,6 +14,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.Result;
@@ -168,7 +169,7 @@ public record EvidenceFolder(Path root, Author author) {
     Path folder = root;
     for (Path part : root.relativize(target)) {
       if (!folder.equals(root) && Files.isSymbolicLink(folder)) {
-        throw AsamanException.badFile(folder, "is a link to another place", "remove it");
+        throw AsamanException.badFile(folder, "is a link to another place", Hint.of("remove it"));
       }
       folder = folder.resolve(part);
     }
@@ -184,6 +185,6 @@ public record EvidenceFolder(Path root, Author author) {
   }
 
   private AsamanException failed(IOException e) {
-    return AsamanException.badFile(root, "cannot be written", e, "name another folder");
+    return AsamanException.badFile(root, "cannot be written", e, Hint.of("name another folder"));
   }
 }

@@ -25,6 +25,7 @@ import org.asaman.formats.evidence.OssRebuildAttestation;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
@@ -193,8 +194,8 @@ public record Witnesses(
 
   /// Without the hint, which is about the package index.
   private static String reason(Problem problem) {
-    return problem instanceof Problem.IndexFailed(String url, String what, String _)
-        ? url + " " + what
+    return problem instanceof Problem.IndexFailed(String url, Message message)
+        ? url + " " + message.withoutHints().oneLine()
         : ProblemFormatter.oneLine(problem);
   }
 

@@ -24,6 +24,7 @@ import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -137,14 +138,13 @@ public record Baseline(String reference, Map<String, String> environment) {
             "--since "
                 + reference
                 + " is ambiguous: it is a file, but may mean a revision that this clone lacks",
-            "fetch the revision and delete the file, or name the file as ./" + reference);
+            Hint.of("fetch the revision and delete the file, or name the file as ./" + reference));
         return ofFile(Path.of(reference), input, scratch);
       }
       throw new AsamanException(
           new Problem.Usage(
               "--since needs a git revision or a regular file: "
-                  + ProblemFormatter.oneLine(e.problem()),
-              ""),
+                  + ProblemFormatter.oneLine(e.problem())),
           e);
     }
     requireOneMeaning(revision.git());
@@ -189,12 +189,13 @@ public record Baseline(String reference, Map<String, String> environment) {
       throwUsageIf(
           !meanings.isEmpty(),
           "--since " + reference + " is ambiguous: it can mean " + String.join(" or ", meanings),
-          "delete the tag or branch that you do not mean, or give a full ref name or commit hash");
+          Hint.of(
+              "delete the tag or branch that you do not mean, or give a full ref name or commit hash"));
     }
     throwUsageIf(
         isFile(),
         "--since " + reference + " is ambiguous: it is both a git revision and a file",
-        "give a full ref name or commit hash, or name the file as ./" + reference);
+        Hint.of("give a full ref name or commit hash, or name the file as ./" + reference));
   }
 
   /// A copy such as `uv.lock.old` has the format of today's file.
@@ -202,7 +203,7 @@ public record Baseline(String reference, Map<String, String> environment) {
     throwUsageIf(
         Files.exists(input) && Files.isSameFile(older, input),
         "--since " + reference + " is the file to verify",
-        "name an older copy or a git revision");
+        Hint.of("name an older copy or a git revision"));
     boolean renamed =
         DependencyFileReader.isLock(input)
             && !DependencyFileReader.isLock(older)

@@ -18,6 +18,7 @@ import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -113,8 +114,7 @@ public record HostedWheels(DiskCacheStore store, PackageIndexClient index) {
             wheel
                 .source()
                 .orElseThrow(() ->
-                    AsamanException.notFound(
-                        Problem.NotFound.SDIST, index.describeLocations(), "")));
+                    AsamanException.notFound(Problem.NotFound.SDIST, index.describeLocations())));
     List<DistributionFile> all = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
     VersionSpecifierSet pin =
@@ -153,7 +153,7 @@ public record HostedWheels(DiskCacheStore store, PackageIndexClient index) {
                     files.size() == 1
                         || index.download(file, List.of(), store).hash().equals(hash.hex()))
                 .findFirst())
-        .orElseThrow(() -> AsamanException.notFound(what, index.describeLocations(), ""))
+        .orElseThrow(() -> AsamanException.notFound(what, index.describeLocations()))
         .withHash(hash);
   }
 
@@ -223,7 +223,7 @@ public record HostedWheels(DiskCacheStore store, PackageIndexClient index) {
       return new Files(wheel, sdist.file(), alsoNative);
     } catch (AsamanException e) {
       if (!wheels.isEmpty() && e.problem() instanceof Problem.NotFound(_, String where, _, _)) {
-        throw new AsamanException(new Problem.NotFound(Problem.NotFound.SDIST, where, ""), e);
+        throw new AsamanException(new Problem.NotFound(Problem.NotFound.SDIST, where), e);
       }
       throw e;
     }
@@ -254,7 +254,9 @@ public record HostedWheels(DiskCacheStore store, PackageIndexClient index) {
         .findProject(name)
         .orElseThrow(() ->
             AsamanException.notFound(
-                name.value(), "in the index", "check its name and which index is configured"));
+                name.value(),
+                "in the index",
+                Hint.of("check its name and which index is configured")));
   }
 
   private List<DistributionFile> wheels(Release release) {

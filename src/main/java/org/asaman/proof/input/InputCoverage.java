@@ -14,6 +14,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -35,7 +36,7 @@ public record InputCoverage(
       throw AsamanException.badFile(
           inputs.getFirst().path(),
           "lists no package, so there is nothing to verify",
-          "check the command that wrote it, or name a lock file");
+          Hint.of("check the command that wrote it, or name a lock file"));
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -35,6 +36,6 @@ final class NewestRelease {
                         + name
                         + "' is neither a file nor a project with a release for Python "
                         + python.minorVersion(),
-                    "check its name and which index is configured")));
+                    Hint.of("check its name and which index is configured"))));
   }
 }

@@ -60,7 +60,7 @@ public sealed interface Original {
     public static OnDisk of(Path path) {
       return ExceptionTranslator.parse(
           () -> new OnDisk(path, WheelName.of(path)),
-          reason -> AsamanException.badFile(path, reason, ""));
+          reason -> AsamanException.badFile(path, reason));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.plan.InterpreterFilteredRequirements;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.stress.Verdict;
@@ -22,7 +23,7 @@ public record SyncedWheels(
   ///
   /// @param verdict how it compares with its rebuild; empty if none has run yet
   /// @param hint what the user should do if somebody has changed the wheel
-  public record Own(WheelRebuildRequest build, Optional<Verdict> verdict, String hint) {}
+  public record Own(WheelRebuildRequest build, Optional<Verdict> verdict, Hint hint) {}
 
   /// A wheel that `only-binary` takes.
   ///

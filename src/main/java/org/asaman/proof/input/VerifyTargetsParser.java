@@ -17,6 +17,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DependencyUrlOrPath;
@@ -94,7 +95,7 @@ public final class VerifyTargetsParser {
       throwUsageIf(
           ExpectedBuildInputsFinder.isOutputFolder(path),
           path + " is both a folder of your wheels and a virtual environment",
-          "see who put pyvenv.cfg or the wheels there, and remove them");
+          Hint.of("see who put pyvenv.cfg or the wheels there, and remove them"));
       addEnvironment(VirtualEnvironment.of(path));
     } else if (Files.isDirectory(path)) {
       addFolder(path);
@@ -160,7 +161,7 @@ public final class VerifyTargetsParser {
     throwUsageIf(
         found.isEmpty(),
         "this folder has no lock or requirements file",
-        "name one, or a package as NAME==VERSION");
+        Hint.of("name one, or a package as NAME==VERSION"));
     folders.add(folder);
     files.addAll(found);
   }
@@ -204,7 +205,7 @@ public final class VerifyTargetsParser {
       throw new AsamanException(
           new Problem.Usage(
               "'" + word + "' is neither a file nor a release (" + e.getMessage() + ")",
-              "write NAME==VERSION, or the path of a file or folder"),
+              Hint.of("write NAME==VERSION, or the path of a file or folder")),
           e);
     }
   }
@@ -222,7 +223,8 @@ public final class VerifyTargetsParser {
     if (recorded.stream()
         .anyMatch(other ->
             other.release().equals(wheel.release()) && python(other).equals(python(wheel)))) {
-      throw AsamanException.badFile(path, "is of the same version as another", "verify it alone");
+      throw AsamanException.badFile(
+          path, "is of the same version as another", Hint.of("verify it alone"));
     }
     recorded.add(wheel);
   }

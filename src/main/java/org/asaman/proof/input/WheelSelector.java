@@ -20,6 +20,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
@@ -228,7 +229,9 @@ public record WheelSelector(
   private List<DistributionFile> ofRelease(Release release, List<DistributionFile> files) {
     if (files.isEmpty()) {
       throw AsamanException.notFound(
-          release.name().value(), "in the index", "check its name and which index is configured");
+          release.name().value(),
+          "in the index",
+          Hint.of("check its name and which index is configured"));
     }
     VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(release.version());
     return files.stream()

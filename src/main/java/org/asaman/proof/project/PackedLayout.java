@@ -40,9 +40,9 @@ public final class PackedLayout {
   private static TomlTableReader settings(FileTree files, String path) {
     String text = files.text(path);
     try {
-      return TomlTableReader.parse(path, text, "");
+      return TomlTableReader.parse(path, text);
     } catch (AsamanException _) {
-      return TomlTableReader.parse(path, "", "");
+      return TomlTableReader.parse(path, "");
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlTableReader;
@@ -69,11 +70,11 @@ public record Project(
       return read(folder, folder.toml("pyproject.toml"));
     } catch (AsamanException e) {
       throw switch (e.problem()) {
-        case Problem.InvalidInput(String file, int line, int column, String what, _) ->
-            folder.refused(file + ":" + line + ":" + column, what);
-        case Problem.BadFile(String file, String what, _)
+        case Problem.InvalidInput(String file, int line, int column, Message message) ->
+            folder.refused(file + ":" + line + ":" + column, message.withoutHints().oneLine());
+        case Problem.BadFile(String file, Message message)
             when folder.read.contains(FilePaths.normal(file)) ->
-            folder.refused(file, what);
+            folder.refused(file, message.withoutHints().oneLine());
         default -> e;
       };
     }

@@ -65,7 +65,7 @@ final class ProjectFolder {
   }
 
   TomlTableReader toml(String path) {
-    return TomlTableReader.parse(path, text(path), "");
+    return TomlTableReader.parse(path, text(path));
   }
 
   /// The file at a path, or all files below it.

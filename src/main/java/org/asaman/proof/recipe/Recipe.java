@@ -19,6 +19,7 @@ import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -138,7 +139,7 @@ public record Recipe(
   public static Recipe read(Path file) {
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > LIMIT) {
-        throw AsamanException.badFile(file, "is not a recipe", "");
+        throw AsamanException.badFile(file, "is not a recipe");
       }
       JsonNode json = JSON.readTree(Files.readString(file));
       if (json.path("schema").asString("").equals(SCHEMA)) {
@@ -150,7 +151,7 @@ public record Recipe(
       throw AsamanException.unreadable(file, e);
     }
     throw AsamanException.badFile(
-        file, "is no recipe", "write it again with asaman verify --recipes");
+        file, "is no recipe", Hint.of("write it again with asaman verify --recipes"));
   }
 
   /// The same build, for another wheel of the release.

@@ -125,7 +125,7 @@ final class Manifests implements FileRule {
   }
 
   private static Map<List<String>, Object> leaves(String path, byte[] content) {
-    return TomlTableReader.parse(path, new String(content, UTF_8), "").flatten();
+    return TomlTableReader.parse(path, new String(content, UTF_8)).flatten();
   }
 
   /// No backend adds a comment.

@@ -72,7 +72,7 @@ record RebuildComparer(DiskCacheStore store, boolean raw) {
           .compare(named(folder.resolve("left"), left), named(folder.resolve("right"), right))
           .differences();
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e, "");
+      throw AsamanException.badFile(folder, "cannot be written", e);
     } finally {
       store.deleteTempFolder(folder);
     }

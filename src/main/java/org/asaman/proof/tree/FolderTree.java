@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 
 /// The files below a folder on disk. It lists them once, and hashes each at most once.
@@ -54,7 +55,9 @@ public final class FolderTree implements FileTree {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             if (entries.size() == MOST_FILES) {
               throw AsamanException.badFile(
-                  top, "has more than " + MOST_FILES + " files", "move large data out of it");
+                  top,
+                  "has more than " + MOST_FILES + " files",
+                  Hint.of("move large data out of it"));
             }
             boolean regular = attributes.isRegularFile() || (trusted && Files.isRegularFile(file));
             entries.put(

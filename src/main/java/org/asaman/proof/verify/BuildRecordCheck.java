@@ -24,6 +24,8 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
@@ -121,16 +123,16 @@ record BuildRecordCheck(
                     expected.findOverriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
-          String what =
-              problem.message()
-                  + ": "
-                  + ProblemFormatter.abbreviateList(problem.differences(), MOST_SHOWN);
+          Message message =
+              problem
+                  .message()
+                  .withCause(ProblemFormatter.abbreviateList(problem.differences(), MOST_SHOWN));
           if (!pinned && wheel.explicitlyNamed()) {
-            throw AsamanException.badFile(wheel.wheel(), what, problem.hint());
+            throw AsamanException.badFile(wheel.wheel(), message);
           }
           return WheelOutcome.of(
               pinned ? Result.DIFFERS : Result.UNKNOWN,
-              what + "; " + problem.hint(),
+              message.oneLine(),
               List.of(Cause.OTHER_INPUTS),
               problem.differences(),
               List.of());
@@ -182,7 +184,9 @@ record BuildRecordCheck(
                     wheel -> wheel,
                     (_, other) -> {
                       throw AsamanException.badFile(
-                          other.wheel(), "is of the same version as another", "verify it alone");
+                          other.wheel(),
+                          "is of the same version as another",
+                          Hint.of("verify it alone"));
                     }));
     boolean sandbox = batch.getFirst().request().sandbox() != SandboxKind.NONE;
     return service.rebuild(

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ZipArchive;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.Fact;
@@ -31,12 +32,12 @@ final class ChangedWheel {
             || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));
   }
 
-  static WheelOutcome outcome(WheelWithBuildRecord wheel, Verdict verdict, Optional<String> hint) {
+  static WheelOutcome outcome(WheelWithBuildRecord wheel, Verdict verdict, Optional<Hint> hint) {
     return WheelOutcome.of(
         Result.DIFFERS,
         wheel.wheel()
             + " was changed: two rebuilds agree with each other, and not with it"
-            + hint.map("; "::concat).orElse(""),
+            + hint.map(Hint::oneLine).map("; "::concat).orElse(""),
         List.of(Cause.CHANGED),
         List.of(),
         findings(wheel, verdict));

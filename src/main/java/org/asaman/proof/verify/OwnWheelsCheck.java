@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -62,7 +63,7 @@ final class OwnWheelsCheck {
       throw AsamanException.badFile(
           environment.root(),
           "has none of your packages, so there is nothing to compare",
-          "install the wheels first");
+          Hint.of("install the wheels first"));
     }
     warn();
     EnvironmentComparison comparison = check.compareAll(wheels, Optional.of(folder.location()));

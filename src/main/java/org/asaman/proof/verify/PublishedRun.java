@@ -18,6 +18,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.BasePython;
@@ -225,7 +226,7 @@ final class PublishedRun {
     throwUsageIf(
         environments.stream().anyMatch(other -> !other.python().equals(first.python())),
         "the virtual environments are of different Pythons",
-        "verify them one by one");
+        Hint.of("verify them one by one"));
     return all.stream()
         .filter(interpreter -> interpreter.name().minor().equals(first.python()))
         .findFirst()
@@ -234,6 +235,6 @@ final class PublishedRun {
                 new Problem.BadInterpreter(
                     "Python " + first.python(),
                     "is what " + first.root() + " uses, and was not found",
-                    "pass its path with --python")));
+                    Hint.of("pass its path with --python"))));
   }
 }

@@ -30,6 +30,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.BooleanVerificationSetting;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
@@ -114,16 +115,16 @@ public record Verifier(
                 || !synced.wheels().isEmpty()
                 || targets.originals().stream().anyMatch(Original.ByRecipe.class::isInstance)),
         "recipes and wheels with a build record need a rebuild",
-        "leave out --quick");
+        Hint.of("leave out --quick"));
     BuildRequest request = options.request();
     throwUsageIf(
         options.quick() && request.rootfs().isPresent(),
         "--root is for builds, and --quick builds nothing",
-        "use one");
+        Hint.of("use one"));
     throwUsageIf(
         options.allPlatforms() && !targets.environments().isEmpty(),
         "a virtual environment is for one platform",
-        "leave out --all-platforms, or name a lock file");
+        Hint.of("leave out --all-platforms, or name a lock file"));
   }
 
   private List<VerificationResult> verifyOwnWheels(

@@ -17,6 +17,8 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -149,16 +151,18 @@ final class BuildAnnouncer implements ProgressListener {
                 .map(OnlyBinaryOptionValue::of)
                 .filter(name -> !plan.request().locked() && publishedWheels.fits(name))
                 .toList());
+    Message message =
+        Message.of(
+            "compiling "
+                + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
+                + " may take "
+                + expectedTime(names)
+                + (plan.request().locked() ? "" : ", once for the whole team"));
     listener.note(
-        "compiling "
-            + names.stream().map(ProjectName::value).collect(Collectors.joining(", "))
-            + " may take "
-            + expectedTime(names)
-            + (plan.request().locked() ? "" : ", once for the whole team")
-            + (option.isEmpty()
-                ? ""
-                : "; to take published wheels instead, press Ctrl-C and add:"));
-    option.forEach(part -> listener.onEvent(new ProgressEvent.WarningDetail(part)));
+        option.isEmpty()
+            ? message
+            : message.withHints(
+                Hint.snippet("to take published wheels instead, press Ctrl-C and add", option)));
   }
 
   /// Goes by the last builds here, or else by the known processor time.

@@ -56,7 +56,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
           file,
           "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
     }
-    lock.pythonMismatchWarning(python).ifPresent(text -> log.warn(file.path() + " " + text));
+    lock.pythonMismatchWarning(file.path(), python).ifPresent(log::warn);
     return new SingleTargetBuildPlan.ToCache(plan.finished(target));
   }
 }

@@ -16,6 +16,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
@@ -101,9 +102,8 @@ final class FailedBuildFixer {
                         Optional.of(ProjectName.of(wheel.name())),
                         new Problem.BuildFailed(
                             wheel.subject(),
-                            "does not load: " + load.reason(),
+                            Message.of("does not load: " + load.reason()),
                             List.of(),
-                            "",
                             "",
                             load.advice()),
                         wheel.time(),

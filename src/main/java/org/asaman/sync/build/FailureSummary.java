@@ -12,6 +12,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SuggestedBuildSettings;
@@ -67,13 +68,18 @@ record FailureSummary(
     if (fix || !published.isEmpty()) {
       command.removeAll(List.of("--locked", FIX));
       List<String> added = new ArrayList<>(fix ? List.of(FIX) : List.of());
-      added.addAll(OnlyBinaryOptionValue.formatOptions(List.copyOf(published)));
+      OnlyBinaryOptionValue.formatOptions(List.copyOf(published))
+          .forEach(option -> added.addAll(List.of(option.split(" ", 2))));
       command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), added);
     }
 
     return new AsamanException(
         new Problem.PackagesFailed(
-            problems, lines, fix || retry || !published.isEmpty() ? command : List.of()));
+            problems,
+            lines,
+            fix || retry || !published.isEmpty()
+                ? Optional.of(new Hint.Command("to go on, run", command))
+                : Optional.empty()));
   }
 
   /// Whether `--only-binary` is a safe suggestion for this error. It never is after a hash
@@ -95,10 +101,12 @@ record FailureSummary(
     Problem problem = failed.problem().rootCause();
     String text =
         switch (problem) {
-          case Problem.BuildFailed build when build.logExcerpt().isEmpty() -> build.message();
-          case Problem.BuildFailed build when build.hint().isEmpty() ->
-              build.message() + ": " + build.logExcerpt().getLast().strip();
-          case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
+          case Problem.BuildFailed build when build.logExcerpt().isEmpty() ->
+              build.message().summary();
+          case Problem.BuildFailed build when build.message().hints().isEmpty() ->
+              build.message().summary() + ": " + build.logExcerpt().getLast().strip();
+          case Problem.BuildFailed build ->
+              build.message().hints().getFirst().text().replaceFirst("(?s)[;\n].*", "");
           case Problem.NotFound missing when missing.isMissingSdist() ->
               "no " + Problem.NotFound.SDIST;
           default -> ProblemFormatter.oneLine(problem).replaceFirst("; .*", "");

@@ -16,6 +16,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -117,7 +118,7 @@ final class PublishedWheelFinder {
           "the published wheel of "
               + name.name()
               + (name.python().isPresent() ? " fits other Pythons too" : " fits every platform"),
-          "take it for all of them with --only-binary " + name.name());
+          Hint.of("take it for all of them with --only-binary " + name.name()));
       for (PlannedWheel planned : wheelsOf(name)) {
         if (planned.action() == PlannedWheel.Action.DOWNLOAD
             && publishedFor(planned.line())
@@ -127,7 +128,7 @@ final class PublishedWheelFinder {
           throw AsamanException.notFound(
               "a wheel of " + planned.subject() + " for Python " + planned.target().key(),
               "for " + plan.request().input(),
-              "take " + name + " out of --only-binary");
+              Hint.of("take " + name + " out of --only-binary"));
         }
       }
     }

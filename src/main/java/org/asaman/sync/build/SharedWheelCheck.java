@@ -13,6 +13,7 @@ import org.asaman.engine.service.WheelBuildService;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
 import org.asaman.sync.plan.PlannedWheel;
@@ -75,7 +76,7 @@ record SharedWheelCheck(WheelBuildService engine, BuildPlanner planner) {
                         + ", which Python "
                         + python
                         + " cannot find",
-                    "run asaman sync without --locked"),
+                    Hint.of("run asaman sync without --locked")),
                 Duration.ZERO));
   }
 

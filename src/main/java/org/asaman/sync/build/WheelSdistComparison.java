@@ -13,8 +13,8 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Result;
@@ -82,7 +82,7 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
                   findings.isEmpty()
                       ? "its published wheel is not compared: " + result.summary()
                       : "in its published wheel, " + ResultText.worst(findings),
-                  ShellTokenizer.quote(result.artifact().subject().replace(" ", "=="))));
+                  ShellQuoter.quote(result.artifact().subject().replace(" ", "=="))));
     }
   }
 }

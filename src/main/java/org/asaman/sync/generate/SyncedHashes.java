@@ -10,6 +10,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
@@ -64,9 +65,10 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
             .collect(Collectors.toSet());
     return GeneratedFiles.wheels(
             plan,
-            "only a file with a hash of "
-                + plan.request().verifiedFile()
-                + " counts; run asaman sync")
+            Hint.of(
+                "only a file with a hash of "
+                    + plan.request().verifiedFile()
+                    + " counts; run asaman sync"))
         .without(absent::contains)
         .filter((release, wheel) ->
             environment

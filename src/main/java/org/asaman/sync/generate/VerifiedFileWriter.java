@@ -24,6 +24,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -166,7 +167,8 @@ public record VerifiedFileWriter(
       GroupAndExtraSelection selection,
       Function<MarkerEnvironment, AvailableWheelInventory> folders) {
     if (wheels.filter(Files::notExists).isPresent()) {
-      throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");
+      throw AsamanException.badFile(
+          wheels.get(), "not found", Hint.of("name the folder of your wheels"));
     }
     skipped.stream()
         .filter(name ->
@@ -203,14 +205,15 @@ public record VerifiedFileWriter(
             .trust()
             .orElseThrow(() ->
                 AsamanException.usage(
-                    "--quorum needs builders that you trust", "name them in [tool.asaman.trust]"));
+                    "--quorum needs builders that you trust",
+                    Hint.of("name them in [tool.asaman.trust]")));
     throwUsageIf(
         count < 1 || count > trust.builders().size(),
         "--quorum "
             + count
             + " cannot be met: you trust "
             + ProblemFormatter.pluralize(trust.builders().size(), "builder"),
-        "add others to [tool.asaman.trust]; a build here does not count");
+        Hint.of("add others to [tool.asaman.trust]; a build here does not count"));
     return new Witnesses(
         trust.withQuorum(count),
         Result.MATCH,
@@ -227,12 +230,12 @@ public record VerifiedFileWriter(
     throwUsageIf(
         format == OutputFormat.PYLOCK && !OutputFormat.PYLOCK_NAME.matcher(name).matches(),
         "'" + name + "' is not the name of a pylock.toml",
-        "name it pylock.toml or pylock.NAME.toml");
+        Hint.of("name it pylock.toml or pylock.NAME.toml"));
     Path absolute = path.toAbsolutePath().normalize();
     throwUsageIf(
         input.files().stream().anyMatch(file -> file.toAbsolutePath().normalize().equals(absolute)),
         path + " is one of the files to be read",
-        "name another with -o");
+        Hint.of("name another with -o"));
     return path;
   }
 }

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -98,7 +99,8 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
     try {
       RecursiveDeleter.delete(path);
     } catch (IOException e) {
-      throw AsamanException.badFile(path, "is outdated, and cannot be removed", e, "delete it");
+      throw AsamanException.badFile(
+          path, "is outdated, and cannot be removed", e, Hint.of("delete it"));
     }
   }
 }

@@ -25,6 +25,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
@@ -72,7 +73,7 @@ record EnvironmentInstaller(
       try {
         Files.copy(wheel.file(), findLinks.resolve(wheel.fileName()));
       } catch (IOException e) {
-        throw AsamanException.badFile(wheel.file(), "cannot be copied into the cache", e, "");
+        throw AsamanException.badFile(wheel.file(), "cannot be copied into the cache", e);
       }
       lines.append(wheel.release() + " --hash=" + wheel.hash() + "\n");
     }
@@ -138,12 +139,13 @@ record EnvironmentInstaller(
     variables.put("VIRTUAL_ENV", environment.folder().toAbsolutePath().toString());
     Optional<EnvironmentAdapter.RootInstaller> rootInstaller =
         environment.adapter().rootInstaller();
-    String hint =
+    Hint hint =
         (rootInstaller.isPresent() && environment.tool().isEmpty())
-            ? "install "
-                + rootInstaller.get().name()
-                + ", which may know your project better, or add --no-install-project"
-            : "correct that, and run asaman sync again";
+            ? Hint.of(
+                "install "
+                    + rootInstaller.get().name()
+                    + ", which may know your project better, or add --no-install-project")
+            : Hint.of("correct that, and run asaman sync again");
     List<LocalProjectFolder> remaining = new ArrayList<>(folders);
     Optional<Path> manager = managerFor(folders);
     if (manager.isPresent()
@@ -194,7 +196,7 @@ record EnvironmentInstaller(
     Path file = folder.resolve("extra.cfg");
     String text = "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n";
     ExceptionTranslator.write(
-        file, "choose another --cache-dir", () -> Files.writeString(file, text));
+        file, Hint.of("choose another --cache-dir"), () -> Files.writeString(file, text));
     return file;
   }
 
@@ -251,14 +253,14 @@ record EnvironmentInstaller(
           run(host.uv(), arguments, python.libraryPath().addTo(variables), home, input),
           environment.folder(),
           failure,
-          "correct that or delete it, and run asaman sync again");
+          Hint.of("correct that or delete it, and run asaman sync again"));
     } finally {
       host.store().deleteTempFolderAsync(home);
     }
   }
 
   static void requireSuccess(
-      ChildProcess.ProcessResult result, Path subject, String failure, String hint) {
+      ChildProcess.ProcessResult result, Path subject, String failure, Hint... hints) {
     if (result.exitCode() != 0) {
       List<String> lines = result.stderr().lines().filter(line -> !line.isBlank()).toList();
       throw new AsamanException(
@@ -267,7 +269,7 @@ record EnvironmentInstaller(
               failure,
               lines.subList(Math.max(0, lines.size() - MAX_ERROR_LINES), lines.size()),
               "",
-              hint));
+              hints));
     }
   }
 
@@ -288,7 +290,7 @@ record EnvironmentInstaller(
     } catch (IOException | TimeoutException e) {
       throw new AsamanException(
           new Problem.BadTool(
-              program.toString(), "failed (" + e.getMessage() + ")", "install it again"),
+              program.toString(), "failed (" + e.getMessage() + ")", Hint.of("install it again")),
           e);
     }
   }

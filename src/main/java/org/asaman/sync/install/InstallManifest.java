@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
@@ -143,7 +144,7 @@ final class InstallManifest {
     }
     ExceptionTranslator.write(
         file,
-        "check its folder's permissions",
+        Hint.of("check its folder's permissions"),
         () -> AtomicFile.writeWorldReadable(file, out -> out.write(text.getBytes(UTF_8))));
     saved = text;
   }

@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
@@ -296,7 +297,8 @@ public final class InstallStep {
           venv.folder(),
           "has files that your wheels do not explain",
           errors,
-          "find out who wrote them, delete them or the environment, and run asaman sync again");
+          Hint.of(
+              "find out who wrote them, delete them or the environment, and run asaman sync again"));
     }
   }
 

@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -72,18 +73,20 @@ public record InstallTarget(
                   + ", so uv run would replace this environment of Python "
                   + python.name().minor(),
               request.kind().minorVersions().contains(wanted.minor()) && environment.exists()
-                  ? "delete " + environment.folder() + " and run this again, or unset UV_PYTHON"
-                  : "unset UV_PYTHON, or add that Python with asaman sync --python");
+                  ? Hint.of(
+                      "delete " + environment.folder() + " and run this again, or unset UV_PYTHON")
+                  : Hint.of("unset UV_PYTHON, or add that Python with asaman sync --python"));
         });
     List<LinuxTargetPlatform> platforms = request.kind().platforms();
     throwUsageIf(
         LinuxTargetPlatform.BUILD_HOST.isCurrent()
             && !platforms.contains(LinuxTargetPlatform.BUILD_HOST),
         "this machine cannot install wheels for " + platforms.getFirst(),
-        "add --no-install, or name both with --platform "
-            + LinuxTargetPlatform.BUILD_HOST
-            + " --platform "
-            + platforms.getFirst());
+        Hint.of(
+            "add --no-install, or name both with --platform "
+                + LinuxTargetPlatform.BUILD_HOST
+                + " --platform "
+                + platforms.getFirst()));
     List<RequirementLine> lines =
         part.selectRequirements(input, request.build().packages().selection(), python.markers());
     UvSettings uv = UvSettings.of(request.input(), planner.resources().environment());
@@ -135,7 +138,9 @@ public record InstallTarget(
     }
     if (!Files.exists(environment.python())) {
       throw AsamanException.badFile(
-          environment.folder(), "has lost its Python", "delete it, and run asaman sync again");
+          environment.folder(),
+          "has lost its Python",
+          Hint.of("delete it, and run asaman sync again"));
     }
     PythonInterpreter python = probe.apply(PathCanonicalizer.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
@@ -153,14 +158,15 @@ public record InstallTarget(
               + python.name().minor()
               + ", and the wheels are for "
               + String.join(" and ", minors),
-          (isRequested
-                  ? "to keep both, "
-                  : (environment.isProjectLocal() ? "delete" : "deactivate")
-                      + " it and run this again, or ")
-              + "run asaman sync --python "
-              + String.join(" --python ", minors)
-              + " --python "
-              + python.name().minor());
+          Hint.of(
+              (isRequested
+                      ? "to keep both, "
+                      : (environment.isProjectLocal() ? "delete" : "deactivate")
+                          + " it and run this again, or ")
+                  + "run asaman sync --python "
+                  + String.join(" --python ", minors)
+                  + " --python "
+                  + python.name().minor()));
     }
     return python;
   }
@@ -183,7 +189,7 @@ public record InstallTarget(
           tool.get().create(python.binary()),
           request.input(),
           request.installer().executableName() + " cannot make its environment",
-          "correct that, and run asaman sync again");
+          Hint.of("correct that, and run asaman sync again"));
       venv = ProjectEnvironment.find(request, planner.resources());
     }
     // Poetry or PDM may be configured not to create environments, but still use an existing
@@ -198,7 +204,7 @@ public record InstallTarget(
           request.input(),
           request.installer().executableName()
               + " uses no virtual environment here, and asaman installs nowhere else",
-          "activate one");
+          Hint.of("activate one"));
     }
     planner.listener().note("set up " + venv.folder() + " with " + python.binary());
     return venv;

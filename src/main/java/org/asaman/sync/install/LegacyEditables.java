@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
@@ -93,7 +94,8 @@ record LegacyEditables(Path site, List<EggLink> links) {
         Files.deleteIfExists(link.file());
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(pth, "cannot be changed", e, "check its folder's permissions");
+      throw AsamanException.badFile(
+          pth, "cannot be changed", e, Hint.of("check its folder's permissions"));
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
@@ -81,7 +82,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
             && (!environment.exists()
                 || installed(VirtualEnvironment.of(environment.folder()), roots).isEmpty()),
         "only " + installer.name() + " can install your project, and it is not on PATH",
-        "install " + installer.name() + ", or add --no-install-project");
+        Hint.of("install " + installer.name() + ", or add --no-install-project"));
   }
 
   private List<Path> paths() {

@@ -71,7 +71,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   private static boolean needsPoetry(Path project) {
     TomlTableReader file =
         PackageManagerConfigReader.readTomlIfExists(project.resolve("pyproject.toml"))
-            .orElseGet(() -> TomlTableReader.parse("", "", ""));
+            .orElseGet(() -> TomlTableReader.parse("", ""));
     return (!file.has("build-system") && !file.has("project"))
         || file.tableAt("tool.poetry.dependencies").flatten().entrySet().stream()
             .anyMatch(entry ->

@@ -12,6 +12,7 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.SyncRequest;
@@ -93,8 +94,10 @@ public record ProjectEnvironment(
           folder(),
           "is no virtual environment of CPython, and asaman installs nowhere else",
           tool.isPresent()
-              ? "move it away, or let " + request.installer().executableName() + " use another"
-              : "move it away, or name another in VIRTUAL_ENV (for uv: UV_PROJECT_ENVIRONMENT)");
+              ? Hint.of(
+                  "move it away, or let " + request.installer().executableName() + " use another")
+              : Hint.of(
+                  "move it away, or name another in VIRTUAL_ENV (for uv: UV_PROJECT_ENVIRONMENT)"));
     }
   }
 

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.toml.TomlValueFormatter;
 
 /// A shell script that uv runs instead of the environment's Python. uv starts Python to query its
@@ -30,14 +31,15 @@ final class PythonShim {
     Path prefix = environment.folder().toAbsolutePath().normalize();
     String command =
         Stream.of(python.binary(), "-I", "-S", "-B", "-c", bootstrap, environment.python(), prefix)
-            .map(argument -> ShellTokenizer.quote(argument.toString()))
+            .map(argument -> ShellQuoter.quote(argument.toString()))
             .collect(Collectors.joining(" "));
     Path script = folder.resolve("python").toAbsolutePath();
     try {
       Files.writeString(script, "#!/bin/sh\nexec " + command + " \"$@\"\n");
       return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
     } catch (IOException e) {
-      throw AsamanException.badFile(script, "cannot be written", e, "choose another --cache-dir");
+      throw AsamanException.badFile(
+          script, "cannot be written", e, Hint.of("choose another --cache-dir"));
     }
   }
 }

@@ -22,6 +22,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectUrlJson;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -74,7 +75,8 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                     .isPresent(),
             "the environment's Python %s needs %s, and the locked Python %s does not"
                 .formatted(python.version(), line.target(), lock.interpreter().version()),
-            "add it to your dependencies without a marker, or make the environment with the locked Python");
+            Hint.of(
+                "add it to your dependencies without a marker, or make the environment with the locked Python"));
         missing.add(line);
         continue;
       }
@@ -83,7 +85,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       throwUsageIf(
           previous != null && !previous.release().equals(release),
           "these groups and extras need two versions of " + release.name(),
-          "name fewer with --locked, or add --no-dev, --package NAME or --no-install");
+          Hint.of("name fewer with --locked, or add --no-dev, --package NAME or --no-install"));
     }
     throwUsageIf(
         !missing.isEmpty(),
@@ -102,38 +104,41 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
 
   /// Explains why wheels for this platform still cannot be installed. For example, an sdist may
   /// ship a prebuilt program that needs a newer glibc.
-  private static String samePlatformHint(
+  private static Hint samePlatformHint(
       List<RequirementLine> missing, BuildLock lock, PythonInterpreter python) {
 
     return lock.interpreter().isCompatibleWith(LockedInterpreter.of(python))
             && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
-        ? "they need a newer system, so take the published wheels with "
-            + String.join(
-                " ",
-                OnlyBinaryOptionValue.formatOptions(
-                    missing.stream()
-                        .flatMap(line -> line.project().stream())
-                        .map(OnlyBinaryOptionValue::of)
-                        .toList()))
-        : "make it with a newer Python, on a system with glibc 2.28 or later";
+        ? Hint.of(
+            "they need a newer system, so take the published wheels with "
+                + String.join(
+                    " ",
+                    OnlyBinaryOptionValue.formatOptions(
+                        missing.stream()
+                            .flatMap(line -> line.project().stream())
+                            .map(OnlyBinaryOptionValue::of)
+                            .toList())))
+        : Hint.of("make it with a newer Python, on a system with glibc 2.28 or later");
   }
 
-  private static String otherPlatformHint(
+  private static Hint otherPlatformHint(
       BuildLock lock, PythonInterpreter python, PackageManager tool) {
     return LinuxTargetPlatform.find(python.platform())
         .filter(_ -> lock.hermeticToolchain().isPresent())
         .map(platform ->
             "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
                 .formatted(tool.lockAdapter().installCommand(), lock.target().platform(), platform))
+        .map(Hint::of)
         .orElseGet(() -> elsewhere(tool));
   }
 
   /// Returns the hint for a platform that the project has no wheels for.
-  public static String elsewhere(PackageManager tool) {
-    return "use "
-        + tool.lockAdapter().installCommand()
-        + " here, and "
-        + LinuxTargetPlatform.BUILD_IN_CI_HINT;
+  public static Hint elsewhere(PackageManager tool) {
+    return Hint.of(
+        "use "
+            + tool.lockAdapter().installCommand()
+            + " here, and "
+            + LinuxTargetPlatform.BUILD_IN_CI_HINT.oneLine());
   }
 
   boolean has(ProjectName name) {
@@ -170,7 +175,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         String line = info.getFileName() + "/" + DirectUrlJson.FILE_NAME + ",,\n";
         ExceptionTranslator.write(
             info,
-            "correct that, and run asaman sync again",
+            Hint.of("correct that, and run asaman sync again"),
             () -> {
               Files.writeString(info.resolve("RECORD"), line, StandardOpenOption.APPEND);
               Files.writeString(info.resolve(DirectUrlJson.FILE_NAME), json.get());

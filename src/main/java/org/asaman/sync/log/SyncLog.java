@@ -73,7 +73,7 @@ public final class SyncLog implements ProgressListener {
 
   private void show(ProgressEvent event) {
     observer.onEvent(event);
-    if (event instanceof ProgressEvent.Warning || event instanceof ProgressEvent.WarningDetail) {
+    if (event instanceof ProgressEvent.Warning) {
       warned = true;
       memory.onEvent(event);
       return;

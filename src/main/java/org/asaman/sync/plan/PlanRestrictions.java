@@ -2,6 +2,7 @@ package org.asaman.sync.plan;
 
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.sync.read.SyncProject;
@@ -32,7 +33,7 @@ public final class PlanRestrictions {
           request.lockFile(),
           "is not up to date, and locking starts builds",
           project.lockDifferences(),
-          "run asaman sync without --no-build, and commit what it changes");
+          Hint.of("run asaman sync without --no-build, and commit what it changes"));
     }
   }
 
@@ -78,8 +79,9 @@ public final class PlanRestrictions {
               + ", and --no-build builds nothing",
           reasons,
           request.sources().hasWheelhouse()
-              ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"
-              : "name your wheelhouse with --wheels-from");
+              ? Hint.of(
+                  "run asaman sync without --no-build, commit what it changes, and upload the wheels")
+              : Hint.of("name your wheelhouse with --wheels-from"));
     }
   }
 }

@@ -20,6 +20,7 @@ import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -146,9 +147,10 @@ public final class SyncPlan {
           && !other.takesPublished(planned.line(), request())) {
         throw AsamanException.usage(
             "the published " + name.get().fileName() + " also fits Python " + other.key(),
-            "write "
-                + name.get().name()
-                + " without a platform or Python in only-binary, or take it out there");
+            Hint.of(
+                "write "
+                    + name.get().name()
+                    + " without a platform or Python in only-binary, or take it out there"));
       }
     }
   }

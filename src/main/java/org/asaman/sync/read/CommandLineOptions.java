@@ -23,6 +23,7 @@ import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 
@@ -170,8 +171,11 @@ public record CommandLineOptions(
         throw AsamanException.badFile(
             request.input(),
             "needs Python " + pythons().requiresPython() + ", not " + minor,
-            "run asaman sync --python "
-                + (supported.isEmpty() ? projectPython() : String.join(" --python ", supported)));
+            Hint.of(
+                "run asaman sync --python "
+                    + (supported.isEmpty()
+                        ? projectPython()
+                        : String.join(" --python ", supported))));
       }
     }
     pythons()
@@ -209,7 +213,7 @@ public record CommandLineOptions(
               + " asks for "
               + python.displayName()
               + ", and hermetic builds support only CPython",
-          "first run asaman lock --python PATH, which uses the compilers of this machine");
+          Hint.of("first run asaman lock --python PATH, which uses the compilers of this machine"));
       return python.minor();
     }
     List<String> supported =

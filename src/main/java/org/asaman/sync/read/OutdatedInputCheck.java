@@ -14,6 +14,7 @@ import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.applock.SkippedDependencyReport;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.Release;
@@ -33,7 +34,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         && !verified.isBlank()
         && !verified.contains(DependencyFileReader.GENERATED_HEADER)) {
       throw AsamanException.badFile(
-          request.verifiedFile(), "was not written by asaman", "move or delete it");
+          request.verifiedFile(), "was not written by asaman", Hint.of("move or delete it"));
     }
     if (project.committedLock().isEmpty() && project.input().hasOverrides()) {
       listener.note(
@@ -86,20 +87,21 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
       return;
     }
     PackageManager tool = request.installer();
-    String hint =
+    Hint hint =
         tool == PackageManager.PIP
-            ? "write it again with the tool that made it"
-            : "run "
-                + tool.executableName()
-                + " lock"
-                + InlineScriptMetadata.readForLock(request.input())
-                    .map(script -> " --script " + script.file())
-                    .orElse("");
+            ? Hint.of("write it again with the tool that made it")
+            : Hint.of(
+                "run "
+                    + tool.executableName()
+                    + " lock"
+                    + InlineScriptMetadata.readForLock(request.input())
+                        .map(script -> " --script " + script.file())
+                        .orElse(""));
     if (request.locked() || uv.requiresCurrentLock()) {
       throw AsamanException.outdated(
-          request.input(), problem, List.of(), hint + ", and then asaman sync");
+          request.input(), problem, List.of(), Hint.of(hint.oneLine() + ", and then asaman sync"));
     }
-    listener.warn(request.input() + " " + problem + "; " + hint);
+    listener.warn(request.input() + " " + problem, hint);
   }
 
   /// The folders of the uv workspace whose root has the lock.
@@ -122,9 +124,10 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
           update.file(),
           "lacks a group or an extra that you named",
           List.of(),
-          "run asaman sync --no-install "
-              + String.join(" ", stored.union(named).toOptions())
-              + ", and commit what it changes");
+          Hint.of(
+              "run asaman sync --no-install "
+                  + String.join(" ", stored.union(named).toOptions())
+                  + ", and commit what it changes"));
     }
     if (request.locked()
         && (request.layout().hasTable()
@@ -163,8 +166,9 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
           "pins "
               + ProblemFormatter.abbreviateList(dropped, 3)
               + " for a group or an extra that it does not name",
-          "name it once with --group or --extra, or drop these pins with asaman lock "
-              + request.input());
+          Hint.of(
+              "name it once with --group or --extra, or drop these pins with asaman lock "
+                  + request.input()));
     }
     if (!recorded.isSynced() || !sameSelection) {
       omissions.groupAndExtraNotes(request.input()).forEach(listener::note);

@@ -13,6 +13,7 @@ import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -59,8 +60,10 @@ public final class ProjectFinder {
       throwUsageIf(
           files.size() > 1,
           "this folder has several requirements files",
-          "name one of "
-              + ProblemFormatter.abbreviateList(files.stream().map(Path::toString).toList(), 5));
+          Hint.of(
+              "name one of "
+                  + ProblemFormatter.abbreviateList(
+                      files.stream().map(Path::toString).toList(), 5)));
       if (!files.isEmpty()) {
         UnixFileOwnership.requireTrusted(files.getFirst(), start);
         return ProjectLayout.of(files.getFirst());
@@ -68,7 +71,7 @@ public final class ProjectFinder {
     }
     throw AsamanException.usage(
         "this folder has no lock or requirements file",
-        "run this where yours is, or make one, as with uv lock");
+        Hint.of("run this where yours is, or make one, as with uv lock"));
   }
 
   /// A lock such as `Pipfile.lock` wins over a `requirements.txt` that has no hashes.

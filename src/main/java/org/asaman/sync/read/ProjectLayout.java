@@ -12,6 +12,7 @@ import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -192,7 +193,7 @@ public record ProjectLayout(
           && (isSame(BuildLockFile.pathFor(other), BuildLockFile.pathFor(input))
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {
         throw AsamanException.badFile(
-            input, "would share its generated files with " + other, "rename one of them");
+            input, "would share its generated files with " + other, Hint.of("rename one of them"));
       }
     }
   }

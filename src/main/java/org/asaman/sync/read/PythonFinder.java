@@ -19,6 +19,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
@@ -164,6 +165,9 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 new Problem.BadInterpreter(
                     "Python " + String.join(" or ", minors),
                     "not found",
-                    "install it, as with uv python install " + versions.getFirst() + alternative)));
+                    Hint.of(
+                        "install it, as with uv python install "
+                            + versions.getFirst()
+                            + alternative))));
   }
 }

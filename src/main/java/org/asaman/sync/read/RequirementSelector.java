@@ -17,6 +17,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.requirements.VersionSpecifierSet;
@@ -124,8 +125,9 @@ record RequirementSelector(
                     + " has no hash, and lies among the generated files of "
                     + request.output(),
                 request.installer() == PackageManager.UV
-                    ? "name its path in [tool.uv.sources], so that uv locks its hash, or move it to another folder"
-                    : "pin its hash, or move it to another folder");
+                    ? Hint.of(
+                        "name its path in [tool.uv.sources], so that uv locks its hash, or move it to another folder")
+                    : Hint.of("pin its hash, or move it to another folder"));
       }
     }
     return input;

@@ -16,6 +16,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Takes all choices from the project's own files, for `verify wheels`, `affected` and
 /// `asaman-generate`. No command-line option can override them.
@@ -79,7 +80,8 @@ public record SavedOptions(
   }
 
   private AsamanException unusableLock(String problem) {
-    return AsamanException.outdated(request.lockFile(), problem, List.of(), "run asaman sync");
+    return AsamanException.outdated(
+        request.lockFile(), problem, List.of(), Hint.of("run asaman sync"));
   }
 
   /// Recovers `--source-date-epoch` and `--repair`, which older versions saved only with each

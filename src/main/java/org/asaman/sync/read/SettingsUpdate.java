@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
-import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -21,6 +20,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.PortablePath;
@@ -195,19 +195,18 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   /// Prints the `[tool.asaman.sync]` table that the user should add to the settings.
   void warn(Path lock, ProgressListener listener) {
     listener.warn(
-        "your choice of %s rests on %s alone, so whoever edits that file can change what is installed; add this table to %s, as asaman sync --fix does:"
+        "your choice of %s rests on %s alone, so whoever edits that file can change what is installed"
             .formatted(
                 edits().stream()
                     .flatMap(edit -> edit.values().keySet().stream())
                     .collect(Collectors.joining(", ")),
-                lock,
-                file));
-    lines().forEach(line -> listener.onEvent(new ProgressEvent.WarningDetail(line)));
+                lock),
+        Hint.snippet("add this table to " + file + ", as asaman sync --fix does", lines()));
   }
 
   /// The text that a settings file would have after these edits.
   public static String edited(Path file, List<TomlEdit> edits) {
     return TomlEdit.applyAll(
-        edits, file, Files.exists(file) ? TomlTableReader.readText(file, LIMIT, "") : "");
+        edits, file, Files.exists(file) ? TomlTableReader.readText(file, LIMIT) : "");
   }
 }

@@ -19,6 +19,7 @@ import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.InlineScriptMetadata;
 
 /// The options of one sync, combined with the project's settings.
@@ -178,9 +179,10 @@ public record SyncRequest(
   }
 
   /// Says how to update a file that this run may not write.
-  public String updateHint() {
-    return "run asaman sync"
-        + (mode == Mode.LOCKED ? " without --locked" : "")
-        + ", and commit what it changes";
+  public Hint updateHint() {
+    return Hint.of(
+        "run asaman sync"
+            + (mode == Mode.LOCKED ? " without --locked" : "")
+            + ", and commit what it changes");
   }
 }

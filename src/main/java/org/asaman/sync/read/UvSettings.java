@@ -17,6 +17,8 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -95,14 +97,14 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   /// elsewhere.
   ///
   /// @param createsEnvironment whether this run chooses the Python of a new environment
-  public List<String> warnings(
+  public List<Message> warnings(
       DependencyFileReader.ParsedFile lock,
       PackageInstallFilter part,
       GroupAndExtraSelection built,
       boolean createsEnvironment) {
     UnsupportedSettingDetector unapplied = new UnsupportedSettingDetector();
     BiConsumer<String, String> variable =
-        (name, instead) -> unapplied.warn("the environment", name, instead);
+        (name, instead) -> unapplied.warn("the environment", name, Hint.of(instead));
     UNFOLLOWED.entrySet().stream()
         .filter(entry -> isOn(entry.getKey()))
         .forEach(entry -> variable.accept(entry.getKey(), entry.getValue()));
@@ -128,14 +130,15 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     }
     for (TomlTableReader file : files) {
       if (createsEnvironment) {
-        unapplied.warnIfSet(file, "python-preference", ownEnvironment);
+        unapplied.warnIfSet(file, "python-preference", Hint.of(ownEnvironment));
       }
-      unapplied.warnIfSet(file, "proxy-index", "name the proxy as your index");
-      unapplied.warnIfSet(file.tableAt("audit"), "malware-check", "run uv audit");
+      unapplied.warnIfSet(file, "proxy-index", Hint.of("name the proxy as your index"));
+      unapplied.warnIfSet(file.tableAt("audit"), "malware-check", Hint.of("run uv audit"));
       Stream.of("upgrade", "upgrade-package")
-          .forEach(key -> unapplied.warnIfSet(file, key, "run uv lock first"));
+          .forEach(key -> unapplied.warnIfSet(file, key, Hint.of("run uv lock first")));
       if (file.isBoolean("managed") && !file.isTrue("managed")) {
-        unapplied.warn(file.file(), "managed = false", "remove uv.lock if uv no longer keeps it");
+        unapplied.warn(
+            file.file(), "managed = false", Hint.of("remove uv.lock if uv no longer keeps it"));
       }
     }
     List<TomlTableReader> naming =
@@ -147,8 +150,9 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
                 .filter(group -> !built.hasGroup(group) && !part.excludedGroups().contains(group))
                 .toList();
     if (!missing.isEmpty()) {
-      String instead =
-          "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings";
+      Hint instead =
+          Hint.of(
+              "to build them, add " + String.join(", ", missing) + " to 'groups' in your settings");
       naming.forEach(file -> unapplied.warn(file.file(), "default-groups", instead));
     }
     return unapplied.warnings();

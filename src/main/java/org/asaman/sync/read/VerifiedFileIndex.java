@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.Hash;
@@ -35,8 +36,8 @@ public record VerifiedFileIndex(
     Set<String> assumedSeals) {
   public static final VerifiedFileIndex NONE =
       new VerifiedFileIndex("", Map.of(), Map.of(), Map.of(), Set.of());
-  private static final String HINT =
-      "restore it from your history, or delete it to list new hashes";
+  private static final Hint HINT =
+      Hint.of("restore it from your history, or delete it to list new hashes");
 
   public static VerifiedFileIndex read(Path file, Path input) {
     if (Files.notExists(FileAccessTracker.track(file))) {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFileCheck;
@@ -58,21 +59,21 @@ public record GeneratedFile(
           path,
           "is a link, which may lead elsewhere for an installer",
           List.of(),
-          "replace it with the file");
+          Hint.of("replace it with the file"));
     }
     Optional<String> difference =
         format.isPresent()
             ? difference(
                 new VerifiedFileCheck(path, format.get(), command).text(),
                 requireSameMeaning(command, listener))
-            : unknownComment(TomlTableReader.readText(path, TomlTableReader.MAX_LOCK_BYTES, ""))
+            : unknownComment(TomlTableReader.readText(path, TomlTableReader.MAX_LOCK_BYTES))
                 .map(comment -> "it has the comment " + quote(comment));
     if (difference.isPresent()) {
       throw AsamanException.outdated(
           path,
           "is not as asaman writes it",
           List.of(difference.get()),
-          "see what changed, then run " + command);
+          Hint.of("see what changed, then run " + command));
     }
   }
 

@@ -13,6 +13,7 @@ import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -69,7 +70,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   private static String text(SyncPlan plan, OutputFormat format, boolean withMarkers) {
     Path file = format.beside(plan.request().input());
     List<SyncTarget> targets = plan.project().targets();
-    AvailableWheelInventory all = wheels(plan, "run asaman sync --upgrade");
+    AvailableWheelInventory all = wheels(plan, Hint.of("run asaman sync --upgrade"));
     List<VerifiedFile> parts = new ArrayList<>();
     for (SyncTarget target : targets) {
       AvailableWheelInventory wheels =
@@ -100,7 +101,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   /// Returns the planned wheels, with their paths in the output folder.
   ///
   /// @param hint what to do about a wheel that the plan lacks
-  public static AvailableWheelInventory wheels(SyncPlan plan, String hint) {
+  public static AvailableWheelInventory wheels(SyncPlan plan, Hint hint) {
     Path output = plan.request().output();
     AvailableWheelInventory folder = new AvailableWheelInventory(output, hint);
     Set<Path> published =

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -78,7 +79,7 @@ public enum OutputFormat {
       throw AsamanException.badFile(
           target,
           "cannot be written so that pip can read it",
-          "remove special characters from the markers");
+          Hint.of("remove special characters from the markers"));
     }
     return text;
   }
@@ -94,9 +95,9 @@ public enum OutputFormat {
                         pins -> HashPinnedRequirements.parse(expected).equals(Optional.of(pins)))
                     .isPresent();
             case PYLOCK ->
-                TomlTableReader.parseLock("", text, "")
+                TomlTableReader.parseLock("", text)
                     .flatten()
-                    .equals(TomlTableReader.parse("", expected, "").flatten());
+                    .equals(TomlTableReader.parse("", expected).flatten());
           };
     } catch (AsamanException _) {
       return false;
@@ -112,7 +113,7 @@ public enum OutputFormat {
           new RequirementsReader(Map.of(), Path.of(""))
               .parseLines(file, text).stream().map(PackageEntry::of).toList();
       case PYLOCK ->
-          TomlTableReader.parseLock(file.toString(), text, "").tables("packages").stream()
+          TomlTableReader.parseLock(file.toString(), text).tables("packages").stream()
               .map(PackageEntry::of)
               .toList();
     };
@@ -121,12 +122,13 @@ public enum OutputFormat {
   /// Replaces a generated file atomically.
   public static void write(Path target, String text) {
     if (FileAccessTracker.isDirectory(target)) {
-      throw AsamanException.badFile(target, "is a folder", "name a file with -o");
+      throw AsamanException.badFile(target, "is a folder", Hint.of("name a file with -o"));
     }
     try {
       AtomicFile.write(target, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     } catch (IOException _) {
-      throw AsamanException.badFile(target, "cannot be written", "check that its folder is there");
+      throw AsamanException.badFile(
+          target, "cannot be written", Hint.of("check that its folder is there"));
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PortablePath;
@@ -111,7 +112,7 @@ public record VerifiedFile(
           "the standard and the free-threaded Python have different versions of "
               + line.release().name()
               + ", and no marker tells them apart",
-          "pin its version, or run asaman sync --upgrade");
+          Hint.of("pin its version, or run asaman sync --upgrade"));
       String condition = fitting.stream().distinct().collect(Collectors.joining(" or "));
       Marker marker =
           Marker.parse(

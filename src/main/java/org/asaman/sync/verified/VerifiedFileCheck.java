@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.HashPinnedRequirements;
@@ -34,11 +35,11 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   /// @throws AsamanException if the file is missing, too large or not a regular file
   public VerifiedFileCheck {
     if (Files.notExists(file)) {
-      throw AsamanException.outdated(file, "not found", List.of(), "run " + command);
+      throw AsamanException.outdated(file, "not found", List.of(), Hint.of("run " + command));
     }
     if (!Files.isRegularFile(file) || file.toFile().length() > MAX_BYTES) {
       throw AsamanException.badFile(
-          file, "was not written by asaman", "remove it, then run " + command);
+          file, "was not written by asaman", Hint.of("remove it, then run " + command));
     }
   }
 
@@ -48,7 +49,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   public AvailableWheelInventory listedWheels(Predicate<Marker> applies) {
     try {
       AvailableWheelInventory wheels =
-          new AvailableWheelInventory(file, "build it with asaman, then run " + command);
+          new AvailableWheelInventory(file, Hint.of("build it with asaman, then run " + command));
       String text = text();
       Set<String> lines = text.lines().collect(Collectors.toSet());
       List<PackageEntry> entries = format.listed(file, text);
@@ -91,7 +92,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   }
 
   public String text() {
-    String hint = "remove it, then run " + command;
+    Hint hint = Hint.of("remove it, then run " + command);
     return format == OutputFormat.PYLOCK
         ? TomlTableReader.readText(file, MAX_BYTES, hint)
         : HashPinnedRequirements.readText(file, hint);
@@ -103,7 +104,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
       details.add("and " + (differences.size() - MAX_DIFFERENCES) + " more");
     }
     return AsamanException.outdated(
-        file, "is not up to date", details, "see what changed, then run " + command);
+        file, "is not up to date", details, Hint.of("see what changed, then run " + command));
   }
 
   private List<String> differences(String expected, String text) {

@@ -16,6 +16,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.PipOptionLine;
@@ -58,7 +59,7 @@ public record VerifiedFileGenerator(
       } catch (AsamanException e) {
         problems.add(e.problem());
       } catch (IllegalArgumentException e) {
-        problems.add(line.origin().problem(String.valueOf(e.getMessage()), ""));
+        problems.add(line.origin().problem(String.valueOf(e.getMessage())));
       }
     }
     Path folder = target.toAbsolutePath().normalize().resolveSibling("");
@@ -67,7 +68,8 @@ public record VerifiedFileGenerator(
       try {
         rewriteOption(option, folder).ifPresent(options::add);
       } catch (IllegalArgumentException e) {
-        problems.add(option.origin().problem(String.valueOf(e.getMessage()), "split the line"));
+        problems.add(
+            option.origin().problem(String.valueOf(e.getMessage()), Hint.of("split the line")));
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());

@@ -22,6 +22,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 
@@ -134,7 +135,7 @@ public final class VerifiedNotes {
         () ->
             GroupAndExtraSelection.parse(
                 valuesAfter(ProjectDependencyFiles.readPrefix(file, 1 << 16), OPTIONS)),
-        reason -> AsamanException.badFile(file, reason, "run asaman-generate"));
+        reason -> AsamanException.badFile(file, reason, Hint.of("run asaman-generate")));
   }
 
   /// Parses the `# inputs:` comments into the digests of the build inputs, by package name.

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -28,15 +29,14 @@ final class GeneratedFileErrors {
   void add(Path file, Problem problem) {
     add(
         file,
-        problem
-                instanceof
-                Problem.Outdated(_, String summary, List<String> differences, String hint)
-            ? summary
-                + (differences.isEmpty()
-                    ? ""
-                    : " (" + ProblemFormatter.abbreviateList(differences, 3) + ")")
-                + "; "
-                + hint
+        problem instanceof Problem.Outdated(_, Message message, List<String> differences)
+            ? message
+                .withSummary(
+                    message.summary()
+                        + (differences.isEmpty()
+                            ? ""
+                            : " (" + ProblemFormatter.abbreviateList(differences, 3) + ")"))
+                .oneLine()
             : ProblemFormatter.oneLine(problem));
   }
 

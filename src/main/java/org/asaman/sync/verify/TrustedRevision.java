@@ -22,6 +22,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.Release;
@@ -69,7 +70,7 @@ record TrustedRevision(
       throwUsageIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",
-          "name a git revision");
+          Hint.of("name a git revision"));
       return read(copy, project).orElse(nothing);
     } catch (IOException e) {
       throw AsamanException.unreadable(input, e);
@@ -104,7 +105,7 @@ record TrustedRevision(
           BuildLockReader.read(
               "",
               TomlTableReader.readText(
-                  BuildLockFile.pathFor(input), TomlTableReader.MAX_LOCK_BYTES, ""),
+                  BuildLockFile.pathFor(input), TomlTableReader.MAX_LOCK_BYTES),
               request.lockFile().toAbsolutePath().resolveSibling(""));
       return BuildLockOptions.of(lock).targets().equals(request.kind().targets())
           ? Optional.of(

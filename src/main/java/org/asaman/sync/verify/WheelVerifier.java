@@ -21,6 +21,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitLfsPointerDetector;
@@ -194,7 +195,7 @@ final class WheelVerifier {
       throw AsamanException.badFile(
           wheel.get().wheel(),
           "was built with other options than your settings have",
-          "run asaman sync");
+          Hint.of("run asaman sync"));
     }
     BuildRequest build =
         request.build().withRequirementsAndSettings(List.of(), request.build().settings());
@@ -203,14 +204,15 @@ final class WheelVerifier {
             WheelRebuildRequest.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
             rebuild.flatMap(WheelRebuilds.Rebuild::verdict),
-            "find out who changed it, delete it"
-                + (rebuilds.isListed(wheel.get())
-                    ? " and the lines of "
-                        + wheel.get().name().name()
-                        + " in "
-                        + request.verifiedFile()
-                    : "")
-                + ", and run asaman sync"));
+            Hint.of(
+                "find out who changed it, delete it"
+                    + (rebuilds.isListed(wheel.get())
+                        ? " and the lines of "
+                            + wheel.get().name().name()
+                            + " in "
+                            + request.verifiedFile()
+                        : "")
+                    + ", and run asaman sync")));
   }
 
   private Optional<SyncedWheels.Published> published(PlannedWheel planned) {

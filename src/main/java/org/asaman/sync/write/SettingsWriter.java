@@ -8,6 +8,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlEdit;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -42,7 +43,7 @@ public final class SettingsWriter {
     byte[] text = SettingsUpdate.edited(file, edits).getBytes(UTF_8);
     ExceptionTranslator.write(
         file,
-        "check its folder's permissions",
+        Hint.of("check its folder's permissions"),
         () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
     return new SyncChange.Chosen(file, edits);
   }

@@ -19,6 +19,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
@@ -98,7 +99,7 @@ record WheelFolderUpdate(
         Files.deleteIfExists(AvailableWheelInventory.recordPath(wheel.file()));
         Files.deleteIfExists(wheel.file());
       } catch (IOException e) {
-        throw AsamanException.badFile(wheel.file(), "cannot be removed", e, "delete it");
+        throw AsamanException.badFile(wheel.file(), "cannot be removed", e, Hint.of("delete it"));
       }
       log.wrote(output(), new SyncChange.Removed(wheel.file()));
     }

@@ -13,6 +13,8 @@ import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +39,8 @@ class ConsoleTest {
     String hostile = "a" + Character.toString(character) + "b";
     console.line(hostile);
     stream.println(Console.styled(hostile, hostile, "bold,red"));
-    console.note("error: " + hostile);
-    console.problem(new Problem.BadFile(hostile, hostile, hostile));
+    console.error(Message.of(hostile));
+    console.problem(new Problem.BadFile(hostile, hostile, Hint.of(hostile)));
     try (Progress progress = Progress.plain(console, true)) {
       progress.onEvent(new ProgressEvent.Note(hostile));
       progress.onEvent(new ProgressEvent.Warning(hostile));

@@ -72,7 +72,7 @@ class ReportJsonTest {
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            Optional.of(new Problem.Usage("error: can't find Rust compiler", "")),
+            Optional.of(new Problem.Usage("error: can't find Rust compiler")),
             Duration.ZERO);
     JsonNode wheel = read(verdict).path("wheels").path(0);
     assertThat(wheel.path("problem").path(0).asString()).contains("can't find Rust compiler");

@@ -22,8 +22,7 @@ final class TomlCommentCollapserTest {
     TomlTableReader root =
         TomlTableReader.parse(
             "file",
-            COMMENT_BLOCK + "[a]\n" + COMMENT_BLOCK + "  b = [\n" + COMMENT_BLOCK + " 1]\n",
-            "");
+            COMMENT_BLOCK + "[a]\n" + COMMENT_BLOCK + "  b = [\n" + COMMENT_BLOCK + " 1]\n");
     assertThat(root.table("a").line()).isEqualTo(21);
     assertThatThrownBy(() -> root.table("a").string("b")).hasMessageStartingWith("file:42:3:");
     assertThatThrownBy(() -> root.table("a").strings("b")).hasMessageStartingWith("file:63:2:");
@@ -32,8 +31,7 @@ final class TomlCommentCollapserTest {
   @Test
   void errorMessagesUseLineNumbersOfOriginalFile() {
     assertThatThrownBy(() ->
-            TomlTableReader.parse(
-                "file", COMMENT_BLOCK + "a = 1\n" + COMMENT_BLOCK + "a = 2\n", ""))
+            TomlTableReader.parse("file", COMMENT_BLOCK + "a = 1\n" + COMMENT_BLOCK + "a = 2\n"))
         .hasMessageStartingWith("file:42:1: a previously defined at line 21, column 1");
   }
 
@@ -42,7 +40,7 @@ final class TomlCommentCollapserTest {
   void preservesCommentLikeLinesInMultilineStrings(String quotes) {
     String text =
         "a = " + quotes + "\n" + COMMENT_BLOCK + "# " + quotes + "\n" + COMMENT_BLOCK + "b = 'c'\n";
-    assertThat(TomlTableReader.parse("file", text, "").toStringMap().values())
+    assertThat(TomlTableReader.parse("file", text).toStringMap().values())
         .containsExactly(COMMENT_BLOCK + "# ", "c");
   }
 
@@ -50,17 +48,16 @@ final class TomlCommentCollapserTest {
   @ValueSource(strings = {"#\0", "#\177", "#\ra = 1", "\f", "#\ud800"})
   void rejectsIllegalCharacterInLongCommentBlock(String line) {
     assertThatThrownBy(
-            () -> TomlTableReader.parse("file", COMMENT_BLOCK + line + "\n" + COMMENT_BLOCK, ""))
+            () -> TomlTableReader.parse("file", COMMENT_BLOCK + line + "\n" + COMMENT_BLOCK))
         .hasMessageStartingWith("file:21:");
   }
 
   @Test
   void internalCommentPlaceholdersDoNotLeakIntoWrittenToml() {
     String text =
-        TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]", "")
-            .toToml(Set.of("a"), Set.of());
+        TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]").toToml(Set.of("a"), Set.of());
     assertThat(TomlCommentCollapser.findPlaceholders(text)).isEmpty();
-    assertThat(TomlTableReader.parse("", text, "").numbers("a")).containsExactly(1L);
+    assertThat(TomlTableReader.parse("", text).numbers("a")).containsExactly(1L);
   }
 
   @Test

@@ -230,8 +230,7 @@ final class TomlEditTest {
     }
 
     void checkRandomEdit() {
-      Map<List<String>, Object> expected =
-          new HashMap<>(TomlTableReader.parse("", text, "").flatten());
+      Map<List<String>, Object> expected = new HashMap<>(TomlTableReader.parse("", text).flatten());
       List<String> key = new ArrayList<>(List.of("t", "key"));
       List<String> names = randomNames();
       Object value = random.nextInt(4) == 0 ? "# no comment" : names;
@@ -250,7 +249,7 @@ final class TomlEditTest {
 
       String after = setKey(value, text);
 
-      assertThat(TomlTableReader.parse("", after, "").flatten()).as(after).isEqualTo(expected);
+      assertThat(TomlTableReader.parse("", after).flatten()).as(after).isEqualTo(expected);
       assertThat(findComments(after))
           .as(after)
           .containsExactlyInAnyOrderElementsOf(findComments(text));

@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
@@ -47,7 +48,7 @@ class TomlTableReaderTest {
     String repeatedText = repeat(REPETITIONS, i -> parts.get(1).replace("@", Integer.toString(i)));
     String text = parts.getFirst() + repeatedText + parts.getLast() + "\n[last]\nkey = 'value'";
 
-    TomlTableReader root = TomlTableReader.parse("file", text, "");
+    TomlTableReader root = TomlTableReader.parse("file", text);
 
     assertThat(root.keys()).endsWith("last");
     assertThat(root.flatten().get(List.of("last", "key"))).isEqualTo("value");
@@ -58,27 +59,27 @@ class TomlTableReaderTest {
   void parsesKeysWithCollidingHashCodes() {
     String text =
         repeat(1 << 17, i -> repeat(17, bit -> (i >> bit) % 2 == 0 ? "Aa" : "BB") + "=1\n");
-    assertThat(TomlTableReader.parse("file", text, "").flatten().size()).isEqualTo(1 << 17);
+    assertThat(TomlTableReader.parse("file", text).flatten().size()).isEqualTo(1 << 17);
   }
 
   @Test
   void reportsFirstOfManySyntaxErrors() {
-    assertThatThrownBy(
-            () -> TomlTableReader.parse("file", "a = 1\n" + "b = [\n".repeat(1_000_000), ""))
+    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = 1\n" + "b = [\n".repeat(1_000_000)))
         .hasMessageStartingWith("file:2:6: Unexpected end of line");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"[", "[\n", "{a=\n", "{\na="})
   void rejectsDeepNesting(String opener) {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = " + opener.repeat(200_000), ""))
+    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = " + opener.repeat(200_000)))
         .isInstanceOf(AsamanException.class);
   }
 
   @Test
   void reportsUnclosedBraceAsInvalidToml() {
-    assertThatThrownBy(
-            () -> TomlTableReader.parse("asaman.toml", "allow = [{ a = 1,]\n[next]\n", "mend it"))
+    assertThatThrownBy(() ->
+            TomlTableReader.parse(
+                "asaman.toml", "allow = [{ a = 1,]\n[next]\n", Hint.of("mend it")))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("asaman.toml: is not TOML");
   }
@@ -104,12 +105,11 @@ class TomlTableReaderTest {
             [net]
             retry = 5
             offline = false
-            """,
-            "");
+            """);
 
     TomlTableReader filteredTable =
         TomlTableReader.parse(
-            "again", table.toToml(Set.of("source", "net", "http"), Set.of("token")), "");
+            "again", table.toToml(Set.of("source", "net", "http"), Set.of("token")));
 
     assertThat(filteredTable.keys()).containsExactlyInAnyOrder("source", "net");
     assertThat(filteredTable.table("source").table("mirror").string("registry"))

@@ -16,6 +16,7 @@ import org.asaman.apps.report.Report;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.policy.Acceptance;
@@ -40,15 +41,15 @@ final class AcceptOptions {
   Optional<String> reason = Optional.empty();
 
   void checkUsage(List<String> targets) {
-    throwUsageIf(reason.isPresent() && !enabled, "--reason needs --accept", "add it");
+    throwUsageIf(reason.isPresent() && !enabled, "--reason needs --accept", Hint.of("add it"));
     throwUsageIf(
         reason.filter(text -> !VerificationConfig.isValidReason(text)).isPresent(),
         "--reason is empty",
-        "say why you accept the findings");
+        Hint.of("say why you accept the findings"));
     throwUsageIf(
         enabled && reason.isEmpty() && (targets.contains("-") || !Console.hasKeyboard()),
         "--accept asks about each package, and there is no terminal",
-        "pass --reason TEXT to accept everything");
+        Hint.of("pass --reason TEXT to accept everything"));
   }
 
   /// Adds and drops the decisions of each project.
@@ -58,7 +59,7 @@ final class AcceptOptions {
     for (Projects.Own project : projects.all()) {
       if (!dialog.hasEnded()) {
         if (projects.all().size() > 1) {
-          console.note("for " + project.file() + ":");
+          console.status("for " + project.file() + ":");
         }
         decide(project, projects.partOf(project, run), dialog, console);
       }
@@ -93,9 +94,9 @@ final class AcceptOptions {
         .map(
             one -> "dropped, as it no longer applies: " + one.name() + ": " + one.describeSubject())
         .sorted()
-        .forEach(console::note);
+        .forEach(console::status);
     AcceptedFiles.write(project.file(), reason.isEmpty() ? List.of() : added, dropped);
-    console.note(
+    console.status(
         added.isEmpty() && dropped.isEmpty()
             ? "no decision was added or dropped"
             : "wrote %s: added %s, dropped %s; commit it"

@@ -13,6 +13,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.VerifyTargets;
@@ -84,7 +85,7 @@ public final class AcceptedFiles {
     byte[] text = AcceptedFindingsFile.read(file).renderWithChanges(added, dropped).getBytes(UTF_8);
     ExceptionTranslator.write(
         file,
-        "check its folder's permissions",
+        Hint.of("check its folder's permissions"),
         () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
   }
 }

@@ -12,6 +12,8 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.proof.evidence.BuildTools;
 import org.asaman.sync.describe.BuildInventory;
@@ -49,18 +51,19 @@ public final class AffectedCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
     Requirement wanted =
         ExceptionTranslator.parseArgument(
-            () -> Requirement.parse(requirement), "", "write it like setuptools==80.9.0");
+            () -> Requirement.parse(requirement), "", Hint.of("write it like setuptools==80.9.0"));
     List<Path> places = folders.isEmpty() ? BuildInventory.defaultFolders() : folders;
     throwUsageIf(
-        places.isEmpty(), "there is neither a folder wheels nor evidence here", "name a folder");
+        places.isEmpty(),
+        "there is neither a folder wheels nor evidence here",
+        Hint.of("name a folder"));
     BuildInventory inventory =
-        BuildInventory.read(
-            places, console.environment(), event -> console.note(Progress.line(event, false)));
+        BuildInventory.read(places, console.environment(), event -> Progress.print(event, console));
     List<BuildTools> builds = inventory.all();
     throwUsageIf(
         builds.isEmpty() && inventory.outdated().isEmpty(),
         "there is neither a build record nor a signed result",
-        "name the folder of your wheels or of signed results");
+        Hint.of("name the folder of your wheels or of signed results"));
     SortedSet<String> lines = new TreeSet<>();
     for (BuildTools build : builds) {
       String wheel = build.wheel() + "  sha256:" + build.sha256();
@@ -89,7 +92,8 @@ public final class AffectedCommand extends ProgramCommand {
       console.line("not known what these were built with: " + unknown);
     }
     if (inventory.lacksOwnWheels()) {
-      console.note("note: to search your own wheels too, fetch them with asaman sync --locked");
+      console.note(
+          Message.of("to search your own wheels too, fetch them with asaman sync --locked"));
     }
     AsamanException.throwIfAny(inventory.outdated());
     return lines.isEmpty() && unknown.isEmpty() ? ExitCode.OK : ExitCode.FAILED;

@@ -19,6 +19,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.evidence.Author;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.stress.Stress;
@@ -106,18 +107,18 @@ public final class BuildCommand extends ProgramCommand {
     throwUsageIf(
         release && !what.isOneProject(),
         "--release takes one project folder",
-        "run asaman build . --release in your project");
+        Hint.of("run asaman build . --release in your project"));
     throwUsageIf(
         release && (raw || what.noIsolation),
         "--release cannot be combined with --raw or --no-isolation",
-        "leave these out, so that others get the same bytes");
+        Hint.of("leave these out, so that others get the same bytes"));
     repair.checkUsage(raw);
     BuildRequest request = request();
     Optional<SigningKey> key = evidence.key(console);
     throwUsageIf(
         check && key.isPresent(),
         "--check and --sign cannot be combined",
-        "run asaman stress --sign");
+        Hint.of("run asaman stress --sign"));
     if (check) {
       Stress twice = new Stress(Variation.DECIDING, /* naked= */ false, CachePolicy.USE);
       List<Verdict> verdicts =
@@ -157,7 +158,7 @@ public final class BuildCommand extends ProgramCommand {
                   release
                       ? layout().recordsFolder(output()).toString()
                       : "the folder of the wheels");
-      console.note("signed what was built, in " + place);
+      console.status("signed what was built, in " + place);
     }
   }
 

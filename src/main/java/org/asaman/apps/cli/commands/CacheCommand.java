@@ -18,6 +18,8 @@ import org.asaman.engine.host.cache.CacheCleaner.Size;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -88,7 +90,7 @@ public final class CacheCommand extends ProgramCommand {
     throwUsageIf(
         unused.filter(days -> days < 0).isPresent(),
         "--unused " + unused.orElse(0) + " is not a number of days",
-        "use 0 or more");
+        Hint.of("use 0 or more"));
     Path root =
         folder.orElseGet(
             () -> CommonOptions.usualStore(console.environment(), OperatingSystem.current()));
@@ -101,7 +103,7 @@ public final class CacheCommand extends ProgramCommand {
       return ExitCode.OK;
     } catch (IOException e) {
       throw AsamanException.badFile(
-          root, "the cache cannot be read or written", e, "correct its permissions");
+          root, "the cache cannot be read or written", e, Hint.of("correct its permissions"));
     }
   }
 
@@ -116,10 +118,11 @@ public final class CacheCommand extends ProgramCommand {
               ? "no file is damaged"
               : "removed " + repaired.corruptFiles() + " damaged files; asaman gets them again");
       if (repaired.foldersInUse() > 0) {
-        console.note(
-            "warning: not checked, as other commands use them: "
-                + repaired.foldersInUse()
-                + " build environments or root file systems; repeat this when no asaman runs");
+        console.warning(
+            Message.of(
+                "not checked, as other commands use them: "
+                    + repaired.foldersInUse()
+                    + " build environments or root file systems; repeat this when no asaman runs"));
       }
     }
     if (limit.isPresent() || unused.isPresent()) {

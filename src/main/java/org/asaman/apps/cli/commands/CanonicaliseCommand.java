@@ -21,6 +21,8 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.formats.wheel.ValidatedWheel;
@@ -77,13 +79,13 @@ public final class CanonicaliseCommand extends ProgramCommand {
 
   @Override
   public Integer call() {
-    throwUsageIf(check && output.isPresent(), "--check writes nothing", "leave -o out");
+    throwUsageIf(check && output.isPresent(), "--check writes nothing", Hint.of("leave -o out"));
     Set<String> names = new HashSet<>();
     for (Path file : files) {
       throwUsageIf(
           output.isPresent() && !names.add(String.valueOf(file.getFileName())),
           "two files are named " + file.getFileName(),
-          "write them into different folders");
+          Hint.of("write them into different folders"));
     }
     long seconds = epoch.orElseGet(this::environmentsEpoch);
     int exitCode = ExitCode.OK;
@@ -108,7 +110,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
     throwUsageIf(
         !text.matches("[0-9]{1,10}"),
         "SOURCE_DATE_EPOCH '" + text + "' is not a number of seconds",
-        "unset it or pass --source-date-epoch");
+        Hint.of("unset it or pass --source-date-epoch"));
     return Long.parseLong(text);
   }
 
@@ -116,11 +118,11 @@ public final class CanonicaliseCommand extends ProgramCommand {
   private boolean canonicalise(Path file, long seconds) {
     boolean inPlace = output.isEmpty() && !check;
     if (!Files.isRegularFile(file)) {
-      throw AsamanException.badFile(file, "is not a file", "name a wheel or an sdist");
+      throw AsamanException.badFile(file, "is not a file", Hint.of("name a wheel or an sdist"));
     }
     if (inPlace && Files.isSymbolicLink(file)) {
       throw AsamanException.badFile(
-          file, "is a link", "name the file itself, or another folder with -o");
+          file, "is a link", Hint.of("name the file itself, or another folder with -o"));
     }
     try {
       Path work = Files.createTempDirectory("asaman-");
@@ -171,7 +173,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
     }
     if (!file.toString().endsWith(".whl")) {
       throw AsamanException.badFile(
-          file, "is neither a wheel nor an sdist", "name a .whl or .tar.gz file");
+          file, "is neither a wheel nor an sdist", Hint.of("name a .whl or .tar.gz file"));
     }
     try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(file, ArchiveLimits.DEFAULT)) {
       CanonicalWheel written = CanonicalWheel.write(wheel, work, seconds);
@@ -191,8 +193,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
           new Problem.BadWheel(file, member, what);
       case Problem.BadArchive(String path, String member, String what) when path.equals(copy) ->
           new Problem.BadArchive(file, member, what);
-      case Problem.BadFile(String path, String what, String hint) when path.equals(copy) ->
-          new Problem.BadFile(file, what, hint);
+      case Problem.BadFile(String path, Message message) when path.equals(copy) ->
+          new Problem.BadFile(file, message);
       case Problem other -> other;
     };
   }
@@ -208,11 +210,12 @@ public final class CanonicaliseCommand extends ProgramCommand {
       }
       AtomicFile.replace(target, out -> Files.copy(made, out));
     } catch (IOException e) {
-      throw AsamanException.badFile(target, "cannot be written", e, "name another folder with -o");
+      throw AsamanException.badFile(
+          target, "cannot be written", e, Hint.of("name another folder with -o"));
     }
     Path record = Path.of(file + BuildRecord.SUFFIX);
     if (Files.exists(record)) {
-      console.note("warning: " + record + " describes the wheel as it was before");
+      console.warning(Message.of(record + " describes the wheel as it was before"));
     }
   }
 }

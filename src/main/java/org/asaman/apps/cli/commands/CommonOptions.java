@@ -26,6 +26,7 @@ import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -178,19 +179,20 @@ public final class CommonOptions {
     throwUsageIf(
         root.isPresent() && system != OperatingSystem.LINUX,
         "builds run in a root on Linux only",
-        "leave --root out on " + system);
-    throwUsageIf(jobs < 1, "--jobs " + jobs + " is too few", "use 1 or more");
+        Hint.of("leave --root out on " + system));
+    throwUsageIf(jobs < 1, "--jobs " + jobs + " is too few", Hint.of("use 1 or more"));
     long seconds = timeout.orElse(1L);
-    throwUsageIf(seconds < 1, "--timeout " + seconds + " is too short", "use 1 second or more");
+    throwUsageIf(
+        seconds < 1, "--timeout " + seconds + " is too short", Hint.of("use 1 second or more"));
     throwUsageIf(
         seconds > LONGEST_TIMEOUT,
         "--timeout " + seconds + " is too long",
-        "use " + LONGEST_TIMEOUT + " or less");
+        Hint.of("use " + LONGEST_TIMEOUT + " or less"));
     throwUsageIf(
         root.isPresent() && sandbox == SandboxKind.NONE,
         "--root and --sandbox none cannot be combined",
-        "use one");
-    throwUsageIf(verbose && quiet, "--verbose and --quiet cannot be combined", "use one");
+        Hint.of("use one"));
+    throwUsageIf(verbose && quiet, "--verbose and --quiet cannot be combined", Hint.of("use one"));
   }
 
   /// Parses an option's value in a converter. picocli adds the option's name to the error.
@@ -203,7 +205,8 @@ public final class CommonOptions {
   }
 
   static ProjectName project(String name) {
-    return ExceptionTranslator.parseArgument(() -> ProjectName.of(name), "", "name one project");
+    return ExceptionTranslator.parseArgument(
+        () -> ProjectName.of(name), "", Hint.of("name one project"));
   }
 
   static Set<ProjectName> projects(List<String> names) {
@@ -232,7 +235,7 @@ public final class CommonOptions {
         .orElseThrow(() ->
             AsamanException.usage(
                 "neither " + variable + " nor HOME says where to remember things",
-                "name a folder with " + option));
+                Hint.of("name a folder with " + option)));
   }
 
   /// What is asked of a run that only reads these requirements files.

@@ -111,10 +111,10 @@ public final class EvidenceCommand extends VerifyCommand {
             .toList();
     archive.write(output, lines, BuildSettings.DEFAULT_EPOCH);
     if (!download.missing().isEmpty()) {
-      console.note(
+      console.status(
           "not in the archive, because they could not be downloaded: " + download.missing());
     }
-    console.note("wrote " + output);
+    console.status("wrote " + output);
   }
 
   /// Gets files by their hashes, from wherever the index lists them now.

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.formats.evidence.SigningKey;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.evidence.Author;
 import picocli.CommandLine.Option;
 
@@ -34,7 +35,7 @@ final class EvidenceOptions {
     throwUsageIf(
         folder.isPresent() && key.isEmpty(),
         "--evidence is for signed results",
-        "name your key with --sign KEY");
+        Hint.of("name your key with --sign KEY"));
     return key.map(file -> SigningKey.read(file, () -> KeyCommand.passphrase(console, file)));
   }
 
@@ -48,7 +49,7 @@ final class EvidenceOptions {
     throwUsageIf(
         folder.isEmpty() && Files.isSymbolicLink(USUAL),
         USUAL + " is a link to another place",
-        "remove the link, or name another folder");
+        Hint.of("remove the link, or name another folder"));
     return folder.orElse(USUAL);
   }
 }

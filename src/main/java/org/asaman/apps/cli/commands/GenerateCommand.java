@@ -18,9 +18,10 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.sync.generate.VerifiedFileWriter;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedFile;
@@ -51,7 +52,7 @@ public final class GenerateCommand extends ProgramCommand {
   private static final String CHECK = "--check";
 
   private final ProgressListener listener =
-      WheelBuildService.deduplicateMessages(event -> console.note(Progress.line(event, false)));
+      WheelBuildService.deduplicateMessages(event -> Progress.print(event, console));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -125,7 +126,7 @@ public final class GenerateCommand extends ProgramCommand {
     throwUsageIf(
         requirements.size() > 1,
         "asaman-generate takes one requirements file, except with --check",
-        "name one of them");
+        Hint.of("name one of them"));
     report(
         generate()
             .write(requirements.getFirst(), stored -> selection(requirements.getFirst(), stored)),
@@ -139,7 +140,7 @@ public final class GenerateCommand extends ProgramCommand {
     throwUsageIf(
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
-        "leave it out");
+        Hint.of("leave it out"));
     Path usual =
         UnixFileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
@@ -148,7 +149,7 @@ public final class GenerateCommand extends ProgramCommand {
     throwUsageIf(
         withoutWheels && quorum.isPresent(),
         "--quorum needs the wheels, and there are none in " + usual,
-        "name their folder with -w");
+        Hint.of("name their folder with -w"));
     if (withoutWheels) {
       listener.warn(
           "hashes are not checked: there are no wheels in "
@@ -216,7 +217,7 @@ public final class GenerateCommand extends ProgramCommand {
                         .flatMap(value -> Stream.of(option.shortestName(), value)));
     return Stream.of(Stream.of(NAME), options, Stream.of(requirement.toString()))
         .flatMap(words -> words)
-        .map(ShellTokenizer::quote)
+        .map(ShellQuoter::quote)
         .collect(Collectors.joining(" "));
   }
 }

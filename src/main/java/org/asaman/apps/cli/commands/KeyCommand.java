@@ -16,6 +16,7 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -69,10 +70,10 @@ public final class KeyCommand extends ProgramCommand {
   }
 
   private VerifyingKey make() {
-    throwUsageIf(Files.exists(file), file + " is there already", "name a new file");
+    throwUsageIf(Files.exists(file), file + " is there already", Hint.of("name a new file"));
     SigningKey key = SigningKey.generate();
     write(file, key, newPassphrase());
-    console.note("wrote " + file + "; keep it secret. Others need only this line:");
+    console.status("wrote " + file + "; keep it secret. Others need only this line:");
     return key.verifyingKey();
   }
 
@@ -82,15 +83,15 @@ public final class KeyCommand extends ProgramCommand {
     try {
       FilePermissions.createPrivateFile(file);
     } catch (FileAlreadyExistsException _) {
-      throw AsamanException.usage(file + " is there already", "name a new file");
+      throw AsamanException.usage(file + " is there already", Hint.of("name a new file"));
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "name another file");
+      throw AsamanException.badFile(file, "cannot be written", e, Hint.of("name another file"));
     }
     try {
       Files.write(file, text);
     } catch (IOException e) {
       boolean _ = file.toFile().delete();
-      throw AsamanException.badFile(file, "cannot be written", e, "name another file");
+      throw AsamanException.badFile(file, "cannot be written", e, Hint.of("name another file"));
     }
   }
 
@@ -103,7 +104,7 @@ public final class KeyCommand extends ProgramCommand {
     throwUsageIf(
         !Arrays.equals(first, ask("The same again: ")),
         "the two passphrases differ",
-        "run it again");
+        Hint.of("run it again"));
     return first;
   }
 
@@ -119,6 +120,7 @@ public final class KeyCommand extends ProgramCommand {
         .flatMap(terminal -> Optional.ofNullable(terminal.readPassword("%s", question)))
         .orElseThrow(() ->
             AsamanException.usage(
-                "there is no terminal to ask for the passphrase of the key", "set " + VARIABLE));
+                "there is no terminal to ask for the passphrase of the key",
+                Hint.of("set " + VARIABLE)));
   }
 }

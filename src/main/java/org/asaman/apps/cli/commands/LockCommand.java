@@ -20,6 +20,8 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.sync.log.SyncChange;
@@ -150,13 +152,14 @@ public final class LockCommand extends ProgramCommand {
               return made;
             });
     if (!common.quiet) {
-      ChangeText.of(changes, true).forEach(console::note);
-      ChangeText.of(locked.changes()).forEach(console::note);
+      ChangeText.of(changes, true).forEach(console::status);
+      ChangeText.of(locked.changes()).forEach(console::status);
       if (!dropped.isEmpty() && !request.packages().isSynced()) {
-        console.note(
-            "warning: the lock no longer has "
-                + String.join(" ", dropped)
-                + "; repeat such options, or use asaman sync, which keeps them");
+        console.warning(
+            Message.of(
+                "the lock no longer has "
+                    + String.join(" ", dropped)
+                    + "; repeat such options, or use asaman sync, which keeps them"));
       }
       report(locked.lock(), file + (locked.fileChanged() ? ": " : ": did not change: "));
     }
@@ -210,7 +213,7 @@ public final class LockCommand extends ProgramCommand {
                             .orElse(LinuxTargetPlatform.BUILD_HOST))))
             .orElseThrow(() ->
                 AsamanException.badFile(
-                    file, "not found", "make it with asaman lock " + requirement));
+                    file, "not found", Hint.of("make it with asaman lock " + requirement)));
     graph.ifPresent(format -> console.lines(format.render(lock)));
     why.ifPresent(name ->
         console.lines(

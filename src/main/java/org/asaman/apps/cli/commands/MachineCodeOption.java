@@ -2,6 +2,7 @@ package org.asaman.apps.cli.commands;
 
 import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.policy.Policy;
 import picocli.CommandLine.Option;
@@ -18,6 +19,6 @@ final class MachineCodeOption {
     throwUsageIf(
         !enabled && policy.require() == Result.EQUIVALENT,
         "the required result, equivalent, needs a proof of machine code",
-        "add --machine-code");
+        Hint.of("add --machine-code"));
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.ProjectLayout;
 import picocli.CommandLine.Option;
@@ -43,12 +44,13 @@ final class OneRequirement {
   }
 
   Path file() {
-    throwUsageIf(all().size() > 1, "this takes one requirements file", "name one of them");
+    throwUsageIf(all().size() > 1, "this takes one requirements file", Hint.of("name one of them"));
     return all().stream()
         .findFirst()
         .or(OneRequirement::usual)
         .orElseThrow(() ->
-            AsamanException.usage("this folder has no requirements or lock file", "name one"));
+            AsamanException.usage(
+                "this folder has no requirements or lock file", Hint.of("name one")));
   }
 
   /// The project that is named instead of a file, or this one if it has no such file.
@@ -74,7 +76,7 @@ final class OneRequirement {
     throwUsageIf(
         !Files.isRegularFile(given) || given.endsWith("pyproject.toml"),
         "'" + given + "' is no lock or requirements file",
-        "name one");
+        Hint.of("name one"));
     return ProjectLayout.of(given);
   }
 }

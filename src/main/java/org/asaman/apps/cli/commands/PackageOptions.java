@@ -37,7 +37,7 @@ final class PackageOptions {
                 : DependencySelectionOptions.DEFAULT);
     Set<OnlyBinaryOptionValue> published = new TreeSet<>();
     for (String text : SelectionOptions.names(onlyBinary)) {
-      published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: ", ""));
+      published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: "));
     }
     if (!onlyBinary.contains(SelectionOptions.NONE)) {
       published.addAll(before.onlyBinary());

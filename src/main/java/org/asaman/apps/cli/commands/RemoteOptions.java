@@ -109,7 +109,7 @@ final class RemoteOptions {
                     .filter(line -> !line.isBlank())
                     .toList());
     Optional<String> number = variable.apply("_JOBS");
-    throwUsageIf(!number.orElse("0").matches("[0-9]{1,9}"), VARIABLE + "_JOBS is not a number", "");
+    throwUsageIf(!number.orElse("0").matches("[0-9]{1,9}"), VARIABLE + "_JOBS is not a number");
     return new RemoteExecutionConfig(
         "the environment",
         variable.apply(""),
@@ -126,7 +126,7 @@ final class RemoteOptions {
     SortedMap<String, String> pairs = new TreeMap<>();
     for (String text : texts) {
       int equals = text.indexOf('=');
-      throwUsageIf(equals < 1, what + " holds no NAME=VALUE", ""); // it may be a secret
+      throwUsageIf(equals < 1, what + " holds no NAME=VALUE"); // it may be a secret
       pairs.put(text.substring(0, equals), text.substring(equals + 1));
     }
     return pairs;

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
 /// What is done to platform wheels after their build: the options of `asaman build` and `asaman
@@ -41,18 +42,19 @@ final class RepairOptions {
     String tag = platform.orElse("");
     OperatingSystem system = OperatingSystem.current();
     boolean none = repair().equals(WheelRepairSettings.NONE);
-    throwUsageIf(platform.isPresent() && !repair, "--plat is for --repair", "add --repair");
+    throwUsageIf(
+        platform.isPresent() && !repair, "--plat is for --repair", Hint.of("add --repair"));
     throwUsageIf(
         platform.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
         "--plat " + tag + " is not a tag of manylinux or musllinux",
-        "name one such as manylinux_2_28");
+        Hint.of("name one such as manylinux_2_28"));
     throwUsageIf(
         !none && system != OperatingSystem.LINUX,
         "--repair and --strip are for wheels of Linux",
-        "leave them out on " + system);
+        Hint.of("leave them out on " + system));
     throwUsageIf(
         !none && raw,
         "--raw and " + (repair ? "--repair" : "--strip") + " cannot be combined",
-        "--raw keeps the backend's own bytes");
+        Hint.of("--raw keeps the backend's own bytes"));
   }
 }

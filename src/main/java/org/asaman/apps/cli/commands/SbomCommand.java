@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.problem.Message;
 import org.asaman.proof.evidence.BillOfMaterials;
 import org.asaman.proof.evidence.Part;
 import org.asaman.sync.ProjectSbom;
@@ -121,7 +122,7 @@ public final class SbomCommand extends ProgramCommand {
 
   private void note(String start, List<String> names) {
     if (!names.isEmpty()) {
-      console.note("note: " + start + String.join(", ", names));
+      console.note(Message.of(start + String.join(", ", names)));
     }
   }
 

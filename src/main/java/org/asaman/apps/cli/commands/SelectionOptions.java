@@ -5,6 +5,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -33,7 +34,7 @@ final class SelectionOptions {
     throwUsageIf(
         files.isEmpty() && selection.hasNamedGroupsOrExtras(),
         "--group and --extra are for lock files, and none is named",
-        "name one");
+        Hint.of("name one"));
     return selection;
   }
 

@@ -21,6 +21,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -149,15 +150,17 @@ public final class ServeCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
     requirements = PipedInputBuffer.captureAll(requirements, System.in);
     throwUsageIf(
-        port < 0 || port > 65_535, "--port " + port + " is no port", "use one up to 65535");
+        port < 0 || port > 65_535,
+        "--port " + port + " is no port",
+        Hint.of("use one up to 65535"));
     throwUsageIf(
         certificateKey.isPresent() && certificate.isEmpty(),
         "--tls-key is without --tls-cert",
-        "name both");
+        Hint.of("name both"));
     throwUsageIf(
         database.filter(url -> !url.startsWith("jdbc:postgresql:")).isPresent(),
         "--database is no address of a PostgreSQL database",
-        "write jdbc:postgresql://HOST/NAME?user=USER");
+        Hint.of("write jdbc:postgresql://HOST/NAME?user=USER"));
     Path folder = folder();
     String place = database.orElseGet(() -> folder.resolve("asaman.db").toString());
     if (newToken) {
@@ -188,7 +191,8 @@ public final class ServeCommand extends ProgramCommand {
       UnixFileOwnership.requireTrusted(made, made.resolveSibling(""));
       return made;
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be made", e, "name another folder with --data");
+      throw AsamanException.badFile(
+          folder, "cannot be made", e, Hint.of("name another folder with --data"));
     }
   }
 
@@ -212,7 +216,7 @@ public final class ServeCommand extends ProgramCommand {
                 name, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND),
             true);
       } catch (IOException e) {
-        throw AsamanException.badFile(name, "cannot be written", e, "name another --log");
+        throw AsamanException.badFile(name, "cannot be written", e, Hint.of("name another --log"));
       }
     }
 

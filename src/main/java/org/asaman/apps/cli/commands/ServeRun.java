@@ -39,6 +39,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
@@ -187,7 +188,8 @@ final class ServeRun implements Jobs {
       while (server.isRunning()) {
         Thread.sleep(LOOK);
       }
-      throw AsamanException.usage("the server stopped listening", "see how many files it may open");
+      throw AsamanException.usage(
+          "the server stopped listening", Hint.of("see how many files it may open"));
     }
   }
 
@@ -349,7 +351,7 @@ final class ServeRun implements Jobs {
         .map(wheel::withHash)
         .filter(file -> file.sha256().equals(Optional.of(wheel.sha256())))
         .findFirst()
-        .orElseThrow(() -> AsamanException.notFound(wheel.filename(), "in the index", ""));
+        .orElseThrow(() -> AsamanException.notFound(wheel.filename(), "in the index"));
   }
 
   @Override
@@ -359,7 +361,7 @@ final class ServeRun implements Jobs {
       Digest content =
           listed.index().downloadPinned(ProjectName.of(source.project()), file, service.store());
       Path sdist = folder.resolve(file.filename());
-      ExceptionTranslator.write(sdist, "", () -> service.store().materialize(content, sdist));
+      ExceptionTranslator.write(sdist, () -> service.store().materialize(content, sdist));
       SourceOptions what = new SourceOptions();
       what.sources = List.of(sdist);
       BuildRequest request =

@@ -4,6 +4,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.input.Baseline;
 import picocli.CommandLine.Option;
 
@@ -20,11 +21,11 @@ final class SinceOption {
     throwUsageIf(
         reference.isPresent() && !applies,
         "--since is for lock and requirements files or synced wheels, and none is named",
-        "name one");
+        Hint.of("name one"));
     throwUsageIf(
         reference.filter(String::isBlank).isPresent(),
         "--since is empty",
-        "name a git revision or an older lock file");
+        Hint.of("name a git revision or an older lock file"));
     return reference.map(name -> new Baseline(name, environment));
   }
 }

@@ -16,6 +16,7 @@ import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.sync.read.ProjectFinder;
@@ -167,7 +168,8 @@ public final class SourceOptions {
     }
     for (Path source : sources) {
       if (!Files.isRegularFile(source)) {
-        throw AsamanException.badFile(source, "is not a file", "name a source distribution");
+        throw AsamanException.badFile(
+            source, "is not a file", Hint.of("name a source distribution"));
       }
     }
     checkUsage();
@@ -196,11 +198,11 @@ public final class SourceOptions {
       throwUsageIf(
           target.toString().endsWith(".whl"),
           target + " is already built",
-          "to check it, run asaman verify " + target);
+          Hint.of("to check it, run asaman verify " + target));
       throwUsageIf(
           !Files.exists(target) && !PipedInputBuffer.isPipe(target),
           "'" + target + "' not found",
-          "name a requirements file, a project folder or a source distribution");
+          Hint.of("name a requirements file, a project folder or a source distribution"));
       requirements.add(target);
     }
   }
@@ -211,23 +213,23 @@ public final class SourceOptions {
     throwUsageIf(
         needsLock && !(sources.isEmpty() && directories.isEmpty()),
         option + " needs a lock file, and a source distribution has none",
-        "name a requirements file");
+        Hint.of("name a requirements file"));
     throwUsageIf(
         !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDepsInstallMode.SOURCE),
         "--bundle and --build-deps=source are not for project folders",
-        "name a requirements file");
+        Hint.of("name a requirements file"));
     throwUsageIf(
         needsLock && noIsolation,
         option + " and --no-isolation cannot be combined",
-        "use one of them");
+        Hint.of("use one of them"));
     throwUsageIf(
         buildDeps == BuildDepsInstallMode.SOURCE && skipBuildDeps,
         "--build-deps=source and --skip-build-deps cannot be combined",
-        "use one of them");
+        Hint.of("use one of them"));
     throwUsageIf(
         bundle.isPresent() && requirements.size() > 1,
         "a bundle belongs to one requirements file",
-        "name only that file");
+        Hint.of("name only that file"));
   }
 
   private static AsamanException nothingToBuild(Path folder) {
@@ -236,8 +238,8 @@ public final class SourceOptions {
     return AsamanException.usage(
         "this folder has neither a requirements or lock file nor a project",
         files.isEmpty()
-            ? "name a file, a project folder or a source distribution"
-            : "name one of " + String.join(", ", files));
+            ? Hint.of("name a file, a project folder or a source distribution")
+            : Hint.of("name one of " + String.join(", ", files)));
   }
 
   /// The project's folder, if a target names one.

@@ -22,6 +22,7 @@ import org.asaman.engine.source.sdist.PyprojectBuildSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.stress.Stress;
@@ -94,11 +95,11 @@ public final class StressCommand extends ProgramCommand {
     throwUsageIf(
         naked && common.sandbox == SandboxKind.NONE,
         "--without-asaman needs a sandbox",
-        "leave out --sandbox none");
+        Hint.of("leave out --sandbox none"));
     throwUsageIf(
         !remote.addresses.isEmpty() && (naked || !vary.isEmpty()),
         "--vary and --without-asaman are for rebuilds here",
-        "leave out these or --remote");
+        Hint.of("leave out these or --remote"));
     BuildRequest request = request();
     Stress stress = new Stress(variations(), naked, fresh ? CachePolicy.REFRESH : CachePolicy.USE);
     Optional<SigningKey> key = evidence.key(console);
@@ -141,7 +142,7 @@ public final class StressCommand extends ProgramCommand {
   private static boolean isBuiltByAsaman(Path project) {
     Path file = project.resolve("pyproject.toml");
     return Files.isRegularFile(file)
-        && TomlTableReader.read(file, 1L << 20, "")
+        && TomlTableReader.read(file, 1L << 20)
             .tableOrEmpty("build-system")
             .optionalString("build-backend")
             .filter(PyprojectBuildSystem.ASAMAN_BACKEND::equals)
@@ -162,11 +163,11 @@ public final class StressCommand extends ProgramCommand {
         Variation.named(name)
             .orElseThrow(() ->
                 AsamanException.usage(
-                    "--vary " + name + " is unknown", "see asaman stress --help"));
+                    "--vary " + name + " is unknown", Hint.of("see asaman stress --help")));
     throwUsageIf(
         !naked && !Variation.DECIDING.contains(variation),
         "--vary " + name + " changes what asaman always sets to one value",
-        "add --without-asaman");
+        Hint.of("add --without-asaman"));
     return variation;
   }
 }

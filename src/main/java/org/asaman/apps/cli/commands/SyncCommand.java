@@ -24,8 +24,8 @@ import org.asaman.engine.service.request.BuildDepsInstallMode;
 import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SecretRedactor;
-import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.sync.Sync;
 import org.asaman.sync.SyncPreview;
 import org.asaman.sync.SyncReport;
@@ -147,16 +147,18 @@ public final class SyncCommand extends ProgramCommand {
     upgrade.moveFilesTo(named);
     repair.checkUsage(false);
     throwUsageIf(
-        locked && !upgrade.names.isEmpty(), "--locked and --upgrade cannot be combined", "use one");
-    throwUsageIf(locked && fix, "--locked and --fix cannot be combined", "use one");
+        locked && !upgrade.names.isEmpty(),
+        "--locked and --upgrade cannot be combined",
+        Hint.of("use one"));
+    throwUsageIf(locked && fix, "--locked and --fix cannot be combined", Hint.of("use one"));
     throwUsageIf(
         noBuild && (fix || !upgrade.names.isEmpty()),
         "--no-build cannot be combined with --fix or --upgrade",
-        "leave it out");
+        Hint.of("leave it out"));
     throwUsageIf(
         noInstall && !part().equals(PackageInstallFilter.ALL),
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
-        "leave them out, or --no-install");
+        Hint.of("leave them out, or --no-install"));
     if (dryRun) {
       ChangeText.of(
               this.<SyncPreview>engine(
@@ -196,7 +198,8 @@ public final class SyncCommand extends ProgramCommand {
       console.sentence(SyncReportFormatter.format(report));
       for (SyncChange change : changes) {
         if (change instanceof SyncChange.ToCommit files) {
-          ChangeText.of(files).forEach(console::sentence);
+          console.sentence(ChangeText.of(files));
+          ChangeText.ignoredFilesWarning(files).ifPresent(console::warning);
         }
       }
     }
@@ -248,7 +251,7 @@ public final class SyncCommand extends ProgramCommand {
             Stream.of("asaman"),
             spec.commandLine().getParseResult().originalArgs().stream()
                 .filter(word -> !defaults().contains(word))
-                .map(word -> ShellTokenizer.quote(SecretRedactor.redact(word))))
+                .map(SecretRedactor::redact))
         .toList();
   }
 
@@ -257,7 +260,7 @@ public final class SyncCommand extends ProgramCommand {
         ExceptionTranslator.parseArgument(
             () -> PackageIndexOptions.parseLocation(text),
             "--wheels-from: ",
-            "name an index, a folder or an address");
+            Hint.of("name an index, a folder or an address"));
     // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
     throwUsageIf(
         PackageIndexOptions.localPath(address)
@@ -268,7 +271,7 @@ public final class SyncCommand extends ProgramCommand {
         "--wheels-from: '"
             + SecretRedactor.redact(text).replaceFirst("\\?.*", "?TOKEN")
             + "' has a login or a query, but is no web address",
-        "start it with https://");
+        Hint.of("start it with https://"));
     return address;
   }
 
@@ -281,7 +284,7 @@ public final class SyncCommand extends ProgramCommand {
           progress.onEvent(new ProgressEvent.Finished(done.subject(), done.outcome(), ""));
       case ProgressEvent.Finished done -> progress.count(done);
       case ProgressEvent.Download _ when !common.verbose -> progress.count(event);
-      case ProgressEvent.VerboseMessage _ when !common.verbose -> {}
+
       default -> progress.onEvent(event);
     }
   }

@@ -33,10 +33,11 @@ import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
-import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.Baseline;
 import org.asaman.proof.input.HostedWheels;
@@ -266,7 +267,7 @@ public class VerifyCommand extends ProgramCommand {
     checkConflictingOptions();
     report.checkUsage(files);
     files.prepare(console);
-    throwUsageIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
+    throwUsageIf(tries < 1, "--tries " + tries + " is too few", Hint.of("use 1 or more"));
     Optional<VerificationResultLabel> required = parseRequire();
     checkRequirementsExist();
     targets = Stream.of(targets, requirements).flatMap(List::stream).toList();
@@ -287,19 +288,19 @@ public class VerifyCommand extends ProgramCommand {
     throwUsageIf(
         quick && evidence.key.isPresent(),
         "--quick builds nothing, so there is no rebuild to sign",
-        "leave out --sign or --quick");
+        Hint.of("leave out --sign or --quick"));
     throwUsageIf(
         quick && (rebuild || noRebuild || recipes.isPresent()),
         "--quick cannot be combined with --rebuild, --no-rebuild or --recipes",
-        "use one");
+        Hint.of("use one"));
     throwUsageIf(
         allPlatforms && (noRebuild || evidence.key.isPresent()),
         "--all-platforms cannot be combined with --no-rebuild or --sign",
-        "run it separately, with --quick");
+        Hint.of("run it separately, with --quick"));
     throwUsageIf(
         quick && machineCode.enabled,
         "--machine-code needs a rebuild, and --quick builds nothing",
-        "use one");
+        Hint.of("use one"));
   }
 
   private Optional<VerificationResultLabel> parseRequire() {
@@ -310,9 +311,10 @@ public class VerifyCommand extends ProgramCommand {
     throwUsageIf(
         require.isPresent() && required.isEmpty(),
         "--require " + require.orElse("") + " is not a result",
-        VerificationResultLabel.validForRequire().stream()
-            .map(VerificationResultLabel::toString)
-            .collect(Collectors.joining(", ", "use ", "")));
+        Hint.of(
+            VerificationResultLabel.validForRequire().stream()
+                .map(VerificationResultLabel::toString)
+                .collect(Collectors.joining(", ", "use ", ""))));
     return required;
   }
 
@@ -321,7 +323,7 @@ public class VerifyCommand extends ProgramCommand {
       throwUsageIf(
           !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
           "'" + file + "' not found",
-          "name a lock or requirements file");
+          Hint.of("name a lock or requirements file"));
     }
   }
 
@@ -390,11 +392,12 @@ public class VerifyCommand extends ProgramCommand {
   }
 
   private void checkRebuildMode(ProjectConfig config) {
-    throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
+    throwUsageIf(
+        rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", Hint.of("use one"));
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
         "--no-rebuild needs builders that you trust",
-        "name them in [tool.asaman.trust]");
+        Hint.of("name them in [tool.asaman.trust]"));
   }
 
   private void checkSamePolicy(VerifyTargets named, ProjectConfig config) {
@@ -404,7 +407,7 @@ public class VerifyCommand extends ProgramCommand {
             .map(UnixFileOwnership::readVerifyConfig)
             .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
         "the files have different settings of what is good enough",
-        "verify them one by one");
+        Hint.of("verify them one by one"));
   }
 
   private Verifier.Result verify(Plan plan, WheelBuildService service, Progress progress)
@@ -425,7 +428,7 @@ public class VerifyCommand extends ProgramCommand {
           .ifPresent(layout ->
               progress.note(
                   "this checks the published wheels; to check your own, run asaman verify "
-                      + ShellTokenizer.quote(layout.output())));
+                      + ShellQuoter.quote(layout.output())));
     }
     ProjectVerifier.Result outputs =
         new ProjectVerifier(service, plan.options(), plan.baseline(), progress)
@@ -456,7 +459,7 @@ public class VerifyCommand extends ProgramCommand {
         AcceptedFiles.read(resolved, plan.project(), plan.options().policy())
             .projects(resolved)
             .decide(result.verification());
-    WayForward.of(Report.of(verification)).forEach(console::note);
+    WayForward.of(Report.of(verification)).forEach(console::status);
     return verification;
   }
 
@@ -482,11 +485,11 @@ public class VerifyCommand extends ProgramCommand {
     throwUsageIf(
         !Files.isDirectory(Path.of(wheels)),
         "--wheels " + wheels + " is neither a folder nor best, pure or native",
-        "name the folder of your wheels");
+        Hint.of("name the folder of your wheels"));
     throwUsageIf(
         targets.size() != 1 || named.environments().size() != 1,
         "--wheels DIR is for one virtual environment",
-        "run asaman verify .venv --wheels " + wheels);
+        Hint.of("run asaman verify .venv --wheels " + wheels));
     throwUsageIf(
         rebuild
             || noRebuild
@@ -498,7 +501,7 @@ public class VerifyCommand extends ProgramCommand {
             || files.html.isPresent()
             || recipes.isPresent(),
         "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
-        "to check the wheels themselves, name their folder in another run");
+        Hint.of("to check the wheels themselves, name their folder in another run"));
     return AvailableWheelInventory.scan(
         Path.of(wheels),
         named.environments().getFirst().root(),
@@ -518,7 +521,7 @@ public class VerifyCommand extends ProgramCommand {
     key.ifPresent(_ -> {
       results.writeTo(new EvidenceFolder(evidence.folder(), EvidenceOptions.author(key)));
       if (!common.quiet) {
-        console.note("the signed results are in " + evidence.folder());
+        console.status("the signed results are in " + evidence.folder());
       }
     });
   }
@@ -527,7 +530,7 @@ public class VerifyCommand extends ProgramCommand {
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be made", e, "name another --recipes");
+      throw AsamanException.badFile(folder, "cannot be made", e, Hint.of("name another --recipes"));
     }
     ResultFiles.write(
         folder.resolve(recipe.wheel().filename() + Recipe.SUFFIX), recipe.text(), "--recipes");

@@ -12,6 +12,7 @@ import org.asaman.apps.report.VerifyJson;
 import org.asaman.apps.report.VerifyMarkdown;
 import org.asaman.apps.report.VerifySarif;
 import org.asaman.apps.report.VerifyText;
+import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
 /// Prints a verification in the format that `--format` names.
@@ -38,14 +39,14 @@ final class VerifyOutput {
     throwUsageIf(
         format != Format.TEXT && format != Format.JSON && files.printsJson(),
         "--json - and --format " + format + " both write to standard output",
-        "name a file for --json");
+        Hint.of("name a file for --json"));
   }
 
   void print(Report report, Console console, CommonOptions common, ResultFiles files) {
     if (format != Format.TEXT) {
       console.reserveOutput();
     }
-    report.warnings().forEach(warning -> console.note("warning: " + warning));
+    report.warnings().forEach(console::warning);
     new VerifyText(console::line, common.quiet, common.verbose).print(report);
     switch (format) {
       case TEXT -> {}

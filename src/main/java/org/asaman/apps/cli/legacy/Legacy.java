@@ -13,6 +13,7 @@ import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.commands.StressCommand;
 import org.asaman.apps.cli.commands.VerifyCommand;
 import org.asaman.apps.cli.terminal.Console;
+import org.asaman.formats.problem.Message;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -66,7 +67,7 @@ public final class Legacy {
       }
     }
     if (kept.size() < words.size() && Collections.disjoint(words, Set.of("-q", "--quiet"))) {
-      console.note("note: --reuse reads no folder now; finished wheels come from the cache");
+      console.note(Message.of("--reuse reads no folder now; finished wheels come from the cache"));
     }
     return kept;
   }
@@ -107,7 +108,7 @@ public final class Legacy {
     List<List<String>> lines = new ArrayList<>();
     if (Stream.of("-r", "-s", "-d").anyMatch(parsed::hasMatchedOption)) {
       if (!parsed.hasMatchedOption("--quiet")) {
-        console.note("note: asaman verify " + old.getFirst() + " runs asaman stress");
+        console.note(Message.of("asaman verify " + old.getFirst() + " runs asaman stress"));
       }
       lines.add(Stream.concat(Stream.of("stress"), options(parsed, List.of()).stream()).toList());
     }
@@ -120,9 +121,10 @@ public final class Legacy {
               .map(OptionSpec::longestName)
               .filter(name -> today.findOption(name) == null || taken.contains(name))
               .toList();
-      console.note(
-          "warning: wheels are rebuilt here from your lock or their build records, without "
-              + String.join(", ", left));
+      console.warning(
+          Message.of(
+              "wheels are rebuilt here from your lock or their build records, without "
+                  + String.join(", ", left)));
       lines.add(
           Stream.of(List.of("verify", "--rebuild"), options(parsed, left), wheels)
               .flatMap(List::stream)

@@ -14,6 +14,7 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,7 +55,8 @@ final class LegacyDebug extends ProgramCommand {
       case "man" -> commands().forEach(this::manPage);
       case "fish" -> commands().forEach(this::fish);
       default ->
-          throw AsamanException.usage("unknown argument '" + what + "'", "see asaman debug --help");
+          throw AsamanException.usage(
+              "unknown argument '" + what + "'", Hint.of("see asaman debug --help"));
     }
     return ExitCode.OK;
   }
@@ -67,11 +69,11 @@ final class LegacyDebug extends ProgramCommand {
   private void manPage(CommandSpec command) {
     Path pages =
         folder.orElseThrow(
-            () -> AsamanException.usage("no folder is named", "use asaman debug man DIR"));
+            () -> AsamanException.usage("no folder is named", Hint.of("use asaman debug man DIR")));
     try {
       Files.createDirectories(pages);
     } catch (IOException e) {
-      throw AsamanException.badFile(pages, "cannot be made", e, "name another folder");
+      throw AsamanException.badFile(pages, "cannot be made", e, Hint.of("name another folder"));
     }
     String name = command.qualifiedName("-");
     String text =

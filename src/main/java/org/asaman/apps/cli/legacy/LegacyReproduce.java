@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,7 +44,7 @@ final class LegacyReproduce extends LegacyVerification {
     files.prepare(console);
     if (targets.isEmpty() && requirements.isEmpty()) {
       throw AsamanException.usage(
-          "nothing to reproduce", "name NAME==VERSION, a wheel, a recipe or -r FILE");
+          "nothing to reproduce", Hint.of("name NAME==VERSION, a wheel, a recipe or -r FILE"));
     }
     Verified verified = verify(targets, output);
     verified

@@ -13,6 +13,8 @@ import org.asaman.apps.cli.commands.ProgramCommand;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.resource.ClasspathResources;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,17 +80,20 @@ final class LegacyRoot extends ProgramCommand {
     throwUsageIf(
         !distribution.equals("debian"),
         "unknown distribution '" + distribution + "'",
-        "use debian");
+        Hint.of("use debian"));
     throwUsageIf(
-        !suite.matches(NAME), "'" + suite + "' is not a suite", "name one such as bookworm");
+        !suite.matches(NAME),
+        "'" + suite + "' is not a suite",
+        Hint.of("name one such as bookworm"));
     include.forEach(name ->
-        throwUsageIf(!name.matches(NAME), "'" + name + "' is not a package", "correct --include"));
+        throwUsageIf(
+            !name.matches(NAME), "'" + name + "' is not a package", Hint.of("correct --include")));
     throwUsageIf(
         !debs.isEmpty() && (minimal || !include.isEmpty()),
         "--debs already names the packages",
-        "leave out --include and --minimal");
+        Hint.of("leave out --include and --minimal"));
     if (!quiet) {
-      console.note("note: running mmdebstrap; this can take minutes");
+      console.note(Message.of("running mmdebstrap; this can take minutes"));
     }
     List<String> command =
         List.of(
@@ -112,15 +117,15 @@ final class LegacyRoot extends ProgramCommand {
                   Duration.ofHours(6))
               .run();
       if (verbose || ended.exitCode() != 0) {
-        ended.stderr().lines().forEach(console::note);
+        ended.stderr().lines().forEach(console::status);
       }
       if (!quiet) {
         console.lines(ended.stdout());
       }
       return ended.exitCode();
     } catch (IOException | TimeoutException e) {
-      console.note(
-          "error: no root was made (" + e.getMessage() + "); it needs python3 and mmdebstrap");
+      console.error(
+          Message.of("no root was made (" + e.getMessage() + "); it needs python3 and mmdebstrap"));
       return ExitCode.FAILED;
     }
   }

@@ -23,6 +23,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -85,7 +86,7 @@ final class LegacySurvey extends LegacyVerification {
 
   @Override
   public Integer call() throws InterruptedException {
-    throwUsageIf(most < 1, "--most " + most + " is too few", "use 1 or more");
+    throwUsageIf(most < 1, "--most " + most + " is too few", Hint.of("use 1 or more"));
     Plan plan = plan(names());
     List<String> arguments = new ArrayList<>(plan.wheels());
     if (kind.isEmpty()) {
@@ -126,9 +127,9 @@ final class LegacySurvey extends LegacyVerification {
       throw AsamanException.unreadable(list, e);
     } catch (IllegalArgumentException e) {
       throw new LineLocation(list.toString(), number)
-          .error(String.valueOf(e.getMessage()), "write one project name on each line");
+          .error(String.valueOf(e.getMessage()), Hint.of("write one project name on each line"));
     }
-    throwUsageIf(names.isEmpty(), list + " names no project", "write one on each line");
+    throwUsageIf(names.isEmpty(), list + " names no project", Hint.of("write one on each line"));
     return List.copyOf(names);
   }
 
@@ -144,7 +145,7 @@ final class LegacySurvey extends LegacyVerification {
     } catch (JacksonException _) {
       // There is no usable plan yet.
     } catch (IOException e) {
-      throw AsamanException.badFile(output, "cannot be made", e, "name another --output");
+      throw AsamanException.badFile(output, "cannot be made", e, Hint.of("name another --output"));
     }
     BuildRequest request = common.request(List.of(), RemoteServerOptions.NONE);
     Plan plan =

@@ -82,7 +82,7 @@ abstract class LegacyVerification extends ProgramCommand {
       }
     } catch (IOException e) {
       throw AsamanException.badFile(
-          Path.of(System.getProperty("java.io.tmpdir")), "cannot be written", e, "");
+          Path.of(System.getProperty("java.io.tmpdir")), "cannot be written", e);
     }
   }
 

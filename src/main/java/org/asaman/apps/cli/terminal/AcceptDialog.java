@@ -93,7 +93,7 @@ public final class AcceptDialog {
     ProjectName name = question.name();
     List<Objection> open = new ArrayList<>(question.open());
     List<AcceptedFinding> decided = new ArrayList<>();
-    console.note("");
+    console.status("");
     show(question, false);
     while (!open.isEmpty() && !ended) {
       Optional<String> pattern = suggestion(open);
@@ -123,7 +123,7 @@ public final class AcceptDialog {
   }
 
   private void show(Question question, boolean whole) {
-    new VerifyText(console::note, true, whole).print(question.report());
+    new VerifyText(console::status, true, whole).print(question.report());
   }
 
   /// Shows the other packages, and asks for one reason. With a reason, nothing stays open.
@@ -157,13 +157,13 @@ public final class AcceptDialog {
 
   /// Takes what the pattern covers off the list.
   private List<AcceptedFinding> pattern(ProjectName name, String offer, List<Objection> open) {
-    console.note(
+    console.status(
         "A pattern accepts ANY content at these paths, in every later release too. * stands for a part of a name, ** for folders.");
     String text = read("Pattern [" + offer + "]: ");
     try {
       PathGlob pattern = new PathGlob(text.isEmpty() ? offer : text);
       List<Objection> covered = open.stream().filter(one -> one.matches(pattern)).toList();
-      console.note(
+      console.status(
           "It covers "
               + covered.size()
               + " of "
@@ -182,7 +182,7 @@ public final class AcceptDialog {
                   name, check, new AcceptedFinding.Paths(pattern), "", reason.get()))
           .toList();
     } catch (IllegalArgumentException e) {
-      console.note(String.valueOf(e.getMessage()));
+      console.status(String.valueOf(e.getMessage()));
       return List.of();
     }
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -13,6 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.plan.BuildLockStalenessReport;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -88,20 +91,23 @@ public final class ChangeText {
         .toList();
   }
 
-  /// The last lines of a first run.
-  public static List<String> of(SyncChange.ToCommit files) {
-    return Stream.concat(
-            Stream.of("commit these files: " + names(files.paths())),
-            files.ignored().stream()
-                .map(ignored ->
-                    "warning: git ignores %s; to commit that, change %s%s"
-                        .formatted(
-                            names(ignored.paths()),
-                            ProblemFormatter.abbreviateList(ignored.rules(), 3),
-                            ignored.paths().stream().allMatch(Files::isDirectory)
-                                ? ", or keep your wheels elsewhere and set wheels-from"
-                                : "")))
-        .toList();
+  /// The last line of a first run.
+  public static String of(SyncChange.ToCommit files) {
+    return "commit these files: " + names(files.paths());
+  }
+
+  public static Optional<Message> ignoredFilesWarning(SyncChange.ToCommit files) {
+    return files
+        .ignored()
+        .map(ignored ->
+            Message.of(
+                "git ignores " + names(ignored.paths()),
+                Hint.of(
+                    "to commit that, change "
+                        + ProblemFormatter.abbreviateList(ignored.rules(), 3)
+                        + (ignored.paths().stream().allMatch(Files::isDirectory)
+                            ? ", or keep your wheels elsewhere and set wheels-from"
+                            : ""))));
   }
 
   private static String names(List<Path> paths) {

@@ -12,6 +12,8 @@ import java.util.stream.IntStream;
 import org.asaman.apps.report.ReportJson;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
@@ -32,9 +34,6 @@ public final class Console {
   private static final Pattern COMMAND = Pattern.compile("^( *+):(?=:)|#(?=#[A-Za-z]*+\\[)");
 
   private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7e]");
-
-  /// A shorter line needs no look at the terminal.
-  private static final int NARROWEST = 40;
 
   /// The terminal's own reads are not tracked, as colours change no result.
   private final Map<String, String> environment;
@@ -90,7 +89,7 @@ public final class Console {
 
   /// Prints a line of the result.
   public void line(String text) {
-    (reserved ? err : out).println(printable(text));
+    (reserved ? err : out).println(resultPrinter().escapeLine(text));
   }
 
   /// The same, with its end in a style such as `bold,red` where colours are seen; an empty one is
@@ -100,8 +99,10 @@ public final class Console {
         style.isEmpty()
             || !allowsColours()
             || !new FfmTerminalProvider().isSystemStream(SystemStream.Output);
+    String line = resultPrinter().escapeLine(text + end);
+    boolean isEscaped = !line.equals(text + end);
     (reserved ? err : out)
-        .println(plain || reserved ? printable(text + end) : styled(text, end, style));
+        .println(plain || reserved || isEscaped ? line : styled(text, end, style));
   }
 
   public static String styled(String text, String end, String style) {
@@ -167,22 +168,56 @@ public final class Console {
 
   /// Prints a sentence of the result. A terminal gets it broken between words.
   public void sentence(String text) {
-    wrapped(text, reserved ? SystemStream.Error : SystemStream.Output).forEach(this::line);
+    resultPrinter().status(text);
   }
 
-  /// Prints a line beside the result, broken in the same way.
-  public void note(String text) {
-    wrapped(text, SystemStream.Error).forEach(this::whole);
+  /// Prints a hint that belongs to the result, on the result's stream.
+  public void resultHint(Hint hint) {
+    resultPrinter().hint(hint);
   }
 
-  private void whole(String text) {
-    err.println(printable(text));
-    err.flush();
+  /// Prints a note that belongs to the result, on the result's stream.
+  void resultNote(Message message) {
+    resultPrinter().note(message);
   }
 
-  private List<String> wrapped(String text, SystemStream stream) {
-    return Wrapping.prose(
-        DisplayTextSanitizer.escape(text), text.length() > NARROWEST ? width(stream) : 0);
+  /// Prints a line without a label to standard error.
+  public void status(String text) {
+    messagePrinter().status(text);
+  }
+
+  public void error(Message message) {
+    messagePrinter().error(message);
+  }
+
+  public void warning(Message message) {
+    messagePrinter().warning(message);
+  }
+
+  public void note(Message message) {
+    messagePrinter().note(message);
+  }
+
+  public void hint(Hint hint) {
+    messagePrinter().hint(hint);
+  }
+
+  MessagePrinter messagePrinter() {
+    return printer(err, SystemStream.Error);
+  }
+
+  private MessagePrinter resultPrinter() {
+    return reserved ? messagePrinter() : printer(out, SystemStream.Output);
+  }
+
+  private MessagePrinter printer(PrintStream stream, SystemStream systemStream) {
+    return new MessagePrinter(
+        lines -> {
+          stream.println(String.join(System.lineSeparator(), lines));
+          stream.flush();
+        },
+        () -> width(systemStream),
+        allowsColours());
   }
 
   /// 0 unless the stream is a terminal.
@@ -201,35 +236,13 @@ public final class Console {
 
   /// Prints a question, and stays on its line.
   void prompt(String text) {
-    err.print(printable(text));
+    err.print(messagePrinter().escapeLine(text));
     err.flush();
   }
 
-  /// Prints a problem, its first line complete in itself.
+  /// Prints each error that the problem contains.
   public void problem(Problem problem) {
-    switch (problem) {
-      case Problem.Multiple several -> several.problems().forEach(this::problem);
-      case Problem.PackagesFailed run -> {
-        run.problems().forEach(this::problem);
-        List<String> lines = ProblemFormatter.lines(run);
-        note("error: " + lines.getFirst());
-        lines.stream().skip(1).forEach(this::note);
-        if (!run.command().isEmpty()) {
-          note("to go on, run:");
-          Wrapping.command(run.command(), width(SystemStream.Error)).forEach(this::whole);
-        }
-      }
-      default -> {
-        List<String> lines = ProblemFormatter.lines(problem);
-        note("error: " + lines.getFirst());
-        // Other lines than those of a log may be settings to copy.
-        lines.stream()
-            .skip(1)
-            .forEach(line ->
-                (line.startsWith("  | ") ? wrapped(line, SystemStream.Error) : List.of(line))
-                    .forEach(this::whole));
-      }
-    }
+    ProblemFormatter.messages(problem).forEach(this::error);
   }
 
   /// Runs a command whose help, which holds nothing of others, is printed as it is.

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.terminal;
 
-import static org.asaman.formats.requirements.ShellTokenizer.quote;
+import static org.asaman.formats.problem.ShellQuoter.quote;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,11 +18,11 @@ import org.asaman.formats.applock.CommandSuggestionInputs;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.verified.OutputFormat;
 
@@ -85,7 +85,7 @@ public record InstallText(
     }
     words.addAll(request.packages().selection().toOptions());
     words.add(file);
-    return words.stream().map(ShellTokenizer::quote).collect(Collectors.joining(" "));
+    return words.stream().map(ShellQuoter::quote).collect(Collectors.joining(" "));
   }
 
   private List<String> install() {

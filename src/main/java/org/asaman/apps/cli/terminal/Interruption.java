@@ -2,6 +2,7 @@ package org.asaman.apps.cli.terminal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.asaman.formats.problem.Message;
 
 /// While open, Ctrl-C and SIGTERM interrupt the thread that opened it, and wait until it has ended
 /// and tidied what it started.
@@ -15,7 +16,7 @@ public final class Interruption implements AutoCloseable {
     Thread caller = Thread.currentThread();
     hook =
         new Thread(() -> {
-          console.note("note: interrupted; what was finished is kept");
+          console.note(Message.of("interrupted; what was finished is kept"));
           caller.interrupt();
           boolean _ = tidied.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
         });

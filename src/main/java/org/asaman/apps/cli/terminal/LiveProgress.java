@@ -89,7 +89,7 @@ final class LiveProgress implements Progress {
 
   private synchronized void take(ProgressEvent event, boolean shown) {
     work.on(event);
-    AttributedStyle style = AttributedStyle.DEFAULT;
+
     switch (event) {
       case ProgressEvent.WorkPlanned plan -> {
         planned = plan.subjectCount();
@@ -98,20 +98,10 @@ final class LiveProgress implements Progress {
       case ProgressEvent.Finished(_, Outcome outcome, _) -> {
         ended.merge(outcome, 1, Integer::sum);
         switch (outcome) {
-          case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> {
-            usual = outcome;
-
-            style = style.foreground(AttributedStyle.GREEN);
-          }
-          case CACHED -> style = style.foreground(AttributedStyle.CYAN);
-          case DIFFERENT, FAILED -> style = style.bold().foreground(AttributedStyle.RED);
+          case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> usual = outcome;
+          case CACHED, DIFFERENT, FAILED -> {}
         }
       }
-      case ProgressEvent.VerboseMessage(ProgressEvent message) -> {
-        take(message, shown);
-        return;
-      }
-      case ProgressEvent.Warning _ -> style = style.foreground(AttributedStyle.YELLOW);
       case ProgressEvent.Stage(String what) -> {
         stage = what;
         planned = 0;
@@ -125,30 +115,24 @@ final class LiveProgress implements Progress {
           ProgressEvent.Note _,
           ProgressEvent.Overview _,
           ProgressEvent.LongBuild _,
-          ProgressEvent.WarningDetail _,
+          ProgressEvent.Warning _,
+          ProgressEvent.VerboseMessage _,
           ProgressEvent.UncacheableRun _,
           ProgressEvent.WheelReplaced _ -> {}
     }
-    String line = Console.printable(Progress.line(event, verbose));
-    if (shown && !line.isEmpty() && !(event instanceof ProgressEvent.Download)) {
-      print(
-          event instanceof ProgressEvent.WarningDetail
-              ? line
-              : String.join(System.lineSeparator(), Wrapping.prose(line, terminal.getWidth())),
-          style);
+    if (shown && !(event instanceof ProgressEvent.Download)) {
+      Progress.print(event, new MessagePrinter(this::print, this::width, colours), verbose);
     }
   }
 
-  /// Prints a line above the rows, its first word in a style.
-  private void print(String line, AttributedStyle style) {
-    int word = Math.max(line.indexOf(' '), 0);
-    String first = line.substring(0, word);
+  private int width() {
+    return terminal.getWidth() > 0 ? terminal.getWidth() : 80;
+  }
+
+  /// Prints lines above the rows.
+  private void print(List<String> lines) {
     display.update(List.of(), 0);
-    terminal
-        .writer()
-        .println(
-            (colours ? new AttributedString(first, style).toAnsi(terminal) : first)
-                + line.substring(word));
+    lines.forEach(terminal.writer()::println);
     terminal.flush();
     draw();
   }
@@ -157,7 +141,7 @@ final class LiveProgress implements Progress {
     if (clock.isShutdown()) {
       return;
     }
-    int width = terminal.getWidth() > 0 ? terminal.getWidth() : 80;
+    int width = width();
     int height = terminal.getHeight() > 1 ? terminal.getHeight() : 24;
     display.resize(height, width);
     List<AttributedString> lines = new ArrayList<>();

@@ -29,10 +29,7 @@ final class PlainProgress implements Progress {
   @Override
   public synchronized void onEvent(ProgressEvent event) {
     work.on(event);
-    String line = Progress.line(event, verbose);
-    if (!line.isEmpty()) {
-      console.note(line);
-    }
+    Progress.print(event, console.messagePrinter(), verbose);
   }
 
   @Override
@@ -47,7 +44,7 @@ final class PlainProgress implements Progress {
   private synchronized void report() {
     for (RunningWork.Row row : work.rows()) {
       if (row.time().compareTo(INTERVAL.dividedBy(2)) > 0) {
-        console.note(
+        console.status(
             "running "
                 + row.subject
                 + "  "

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.asaman.apps.report.Page;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import picocli.CommandLine.Option;
 
 /// The files that a command leaves its result in, beside what it prints.
@@ -33,7 +34,7 @@ public final class ResultFiles {
   public static void write(Path file, String text, String option) {
     ExceptionTranslator.write(
         file,
-        "name another " + option,
+        Hint.of("name another " + option),
         () -> AtomicFile.write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
   }
 
@@ -46,7 +47,7 @@ public final class ResultFiles {
     throwUsageIf(
         html.filter(STANDARD_OUTPUT::equals).isPresent(),
         "--html cannot write to standard output",
-        "name a file");
+        Hint.of("name a file"));
     if (printsJson()) {
       console.reserveOutput();
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.report.ReportJson;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.stress.BuildScripts;
@@ -76,7 +77,7 @@ public record VerdictReport(
     notes.forEach((note, subjects) -> {
       console.line("");
       String names = ProblemFormatter.abbreviateList(subjects.stream().distinct().toList(), MOST);
-      console.line("note: " + note + " (" + names + ")");
+      console.resultNote(Message.of(note + " (" + names + ")"));
     });
   }
 
@@ -122,11 +123,12 @@ public record VerdictReport(
     if (members.size() > 1) {
       console.line("    in " + ProblemFormatter.abbreviateList(members, MOST));
     }
-    console.line("    hint: " + FindingText.hint(finding));
+
     projects.stream()
         .flatMap(project -> BuildScripts.suspects(project, finding.influence()).stream())
         .limit(MOST)
         .forEach(line -> console.line("    look at " + line));
+    console.resultHint(FindingText.hint(finding));
   }
 
   private void sum(List<Verdict> verdicts) {

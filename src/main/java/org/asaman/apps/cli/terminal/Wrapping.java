@@ -7,9 +7,12 @@ import java.util.regex.Pattern;
 
 /// Breaks long lines between words. With a width of 0, which a file or a pipe has, they stay whole.
 final class Wrapping {
-  /// A command that a message names, to the end of its clause.
+  /// A span in backticks, or a command that a message names, to the end of its clause.
   private static final Pattern COMMAND =
-      Pattern.compile("\\b(asaman|uv|git) [a-z]+ (?:(?![,;] ).){1,500}+");
+      Pattern.compile(
+          "[^ `]*+`[^`]{1,500}+`|\\b(asaman|uv|git) [a-z]+ (?:(?![,;] )[^`]){1,500}(?<! )");
+
+  private static final Pattern LABEL = Pattern.compile(" *+([a-z]++:|\\|)");
 
   private static final Pattern WORD = Pattern.compile(" *+[^ ]++");
 
@@ -33,6 +36,13 @@ final class Wrapping {
         boolean _ = word.find(command.end() - 1); // its last word ends with the comma
       }
       pieces.add(text.substring(at, word.end()));
+    }
+    // A path that fits on no line stays beside its label.
+    if (pieces.size() > 1
+        && LABEL.matcher(pieces.getFirst()).matches()
+        && indent.length() + pieces.get(1).strip().length() > width) {
+      String label = pieces.removeFirst();
+      pieces.set(0, label + pieces.getFirst());
     }
     return fill(pieces, width, indent, "");
   }

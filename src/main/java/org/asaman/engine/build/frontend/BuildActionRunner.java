@@ -22,6 +22,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 
@@ -180,7 +181,7 @@ public final class BuildActionRunner {
         throw new AsamanException(
             new Problem.SandboxUnavailable(
                 "its settings allow the network (allow-network), and builds on a server have none",
-                "add --root to build it here, or leave out --remote"));
+                Hint.of("add --root to build it here, or leave out --remote")));
       }
       return localExecutor(pins).execute(action, observer);
     };

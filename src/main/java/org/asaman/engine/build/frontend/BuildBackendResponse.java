@@ -121,7 +121,7 @@ public sealed interface BuildBackendResponse {
             return JSON.readTree(store.readText(file.digest()));
           } catch (JacksonException e) {
             throw new AsamanException(
-                new Problem.BadFile(fileName, "the build's answer is no JSON", ""), e);
+                new Problem.BadFile(fileName, "the build's answer is no JSON"), e);
           }
         });
   }

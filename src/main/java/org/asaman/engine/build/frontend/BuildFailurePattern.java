@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup.Kind;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.ClasspathResources;
@@ -59,7 +60,7 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
     String expandedArgument =
         match.groupCount() > 0 ? argument.replace("$1", capturedText) : argument;
     return switch (kind) {
-      case "do" -> BuildFailureHint.of(expandedArgument);
+      case "do" -> BuildFailureHint.of(Hint.of(expandedArgument));
       case "requires" -> advisor.suggestBuildRequirement(expandedArgument);
       case "bound" -> advisor.suggestVersionBound(Requirement.parse(argument));
       case "older" -> advisor.suggestOlderProgram(argument);
@@ -103,12 +104,13 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   private static BuildFailureHint downloadHint(
       BuildFixAdvisor advisor, String description, String alternative) {
     return BuildFailureHint.of(
-        "the build downloads "
-            + description
-            + ", and builds have no network; "
-            + alternative
-            + "supply that with the setting 'sources' in "
-            + advisor.describeSettingsTable());
+        Hint.of(
+            "the build downloads "
+                + description
+                + ", and builds have no network; "
+                + alternative
+                + "supply that with the setting 'sources' in "
+                + advisor.describeSettingsTable()));
   }
 
   private static String describeDownload(List<String> log, int lineIndex) {
@@ -134,19 +136,20 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
         .findFirst();
   }
 
-  private static String rustUpgradeHint(List<String> log, DistroPackageLookup distro) {
+  private static Hint rustUpgradeHint(List<String> log, DistroPackageLookup distro) {
     String requiredVersion =
         findCaptures(log, REQUIRED_RUST_PATTERN)
             .max(Comparator.comparing(Version::parse))
             .orElse(DEFAULT_REQUIRED_RUST);
     Optional<String> installedVersion =
         findCaptures(log, INSTALLED_RUST_PATTERN).reduce((_, last) -> last);
-    return "it needs Rust "
-        + requiredVersion
-        + " or newer"
-        + installedVersion.map(version -> ", and " + version + " is installed").orElse("")
-        + ": "
-        + distro.rustUpgradeHint(requiredVersion);
+    return Hint.of(
+        "it needs Rust "
+            + requiredVersion
+            + " or newer"
+            + installedVersion.map(version -> ", and " + version + " is installed").orElse("")
+            + ": "
+            + distro.rustUpgradeHint(requiredVersion).oneLine());
   }
 
   private static Stream<String> findCaptures(List<String> log, Pattern pattern) {

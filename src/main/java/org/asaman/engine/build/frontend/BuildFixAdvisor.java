@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -75,17 +76,19 @@ record BuildFixAdvisor(
             .or(() -> findCondaPackageByStem(kind, name));
     if (condaPackage.isEmpty()) {
       return BuildFailureHint.of(
-          message
-              + "; unless its sdist lacks a file of its own, add the package of conda-forge that has it to 'libraries' in "
-              + describeSettingsTable());
+          Hint.of(
+              message
+                  + "; unless its sdist lacks a file of its own, add the package of conda-forge that has it to 'libraries' in "
+                  + describeSettingsTable()));
     }
     return isLibraryConfigured(condaPackage.get())
         ? BuildFailureHint.alreadyApplied(
-            message
-                + ", which "
-                + condaPackage.get()
-                + " has; check 'libraries' and 'environment' in "
-                + describeSettingsTable())
+            Hint.of(
+                message
+                    + ", which "
+                    + condaPackage.get()
+                    + " has; check 'libraries' and 'environment' in "
+                    + describeSettingsTable()))
         : toHint(
             message,
             new SuggestedBuildSettings(
@@ -140,7 +143,7 @@ record BuildFixAdvisor(
                 message,
                 Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(requirement)),
                 Map.of()))
-        : BuildFailureHint.alreadyApplied(message);
+        : BuildFailureHint.alreadyApplied(Hint.of(message));
   }
 
   /// Suggests `LDFLAGS` for code that calls a library without linking against it.
@@ -222,12 +225,13 @@ record BuildFixAdvisor(
   /// Returns the hint for a source file that is missing from the sdist.
   BuildFailureHint explainMissingFile(String name) {
     return BuildFailureHint.of(
-        "the source distribution lacks "
-            + name
-            + "; "
-            + (toolSource == BuildToolSource.PROJECT
-                ? "include it, as with MANIFEST.in"
-                : "supply it with the setting 'sources' in " + describeSettingsTable()));
+        Hint.of(
+            "the source distribution lacks "
+                + name
+                + "; "
+                + (toolSource == BuildToolSource.PROJECT
+                    ? "include it, as with MANIFEST.in"
+                    : "supply it with the setting 'sources' in " + describeSettingsTable())));
   }
 
   /// Returns the hint for an environment variable that the build requires.
@@ -235,20 +239,22 @@ record BuildFixAdvisor(
   /// @param alternative a sentence that describes a better fix, or an empty string
   BuildFailureHint explainUnsetVariable(String name, String alternative) {
     return environment.containsKey(name)
-        ? BuildFailureHint.alreadyApplied("")
+        ? BuildFailureHint.alreadyApplied()
         : BuildFailureHint.of(
-            (alternative.isEmpty() ? "the build asks for the variable " + name : alternative)
-                + "; builds do not see the variables of your shell, so set "
-                + name
-                + " with the setting 'environment' in "
-                + describeSettingsTable());
+            Hint.of(
+                (alternative.isEmpty() ? "the build asks for the variable " + name : alternative)
+                    + "; builds do not see the variables of your shell, so set "
+                    + name
+                    + " with the setting 'environment' in "
+                    + describeSettingsTable()));
   }
 
   /// Suggests setting the version explicitly, for a backend that failed to read it from git.
   BuildFailureHint suggestVersionOverride() {
     return toolSource == BuildToolSource.PROJECT
         ? BuildFailureHint.of(
-            "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION")
+            Hint.of(
+                "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION"))
         : toHint(
             new SuggestedBuildSettings(
                 release.toString(),
@@ -274,13 +280,14 @@ record BuildFixAdvisor(
         findProjectForModule(name).filter(project -> !project.equals(release.name())).orElse(null);
     if (tool == null) {
       return BuildFailureHint.of(
-          message
-              + ", which the package does not declare; add the project that has it to 'extra-build-requires' in "
-              + describeSettingsTable());
+          Hint.of(
+              message
+                  + ", which the package does not declare; add the project that has it to 'extra-build-requires' in "
+                  + describeSettingsTable()));
     }
     return configuredRequirements().anyMatch(requirement -> requirement.name().equals(tool))
         ? BuildFailureHint.alreadyApplied(
-            message + ", which this version of " + tool + " does not bring")
+            Hint.of(message + ", which this version of " + tool + " does not bring"))
         : toHint(
             new SuggestedBuildSettings(
                 projectName(),
@@ -334,9 +341,10 @@ record BuildFixAdvisor(
               .anyMatch(requirement ->
                   requirement.equals(bound) || areIncompatible(requirement, bound))) {
             return BuildFailureHint.alreadyApplied(
-                message
-                    + "; check 'build-requires' and 'extra-build-requires' in "
-                    + describeSettingsTable());
+                Hint.of(
+                    message
+                        + "; check 'build-requires' and 'extra-build-requires' in "
+                        + describeSettingsTable()));
           }
           if (compatibleRequirements.size() == requirements.size()) {
             return toHint(
@@ -361,9 +369,10 @@ record BuildFixAdvisor(
                               .toList()),
                       Map.of()))
               : BuildFailureHint.of(
-                  reason
-                      + "; list all its build tools as 'build-requires' in "
-                      + describeSettingsTable());
+                  Hint.of(
+                      reason
+                          + "; list all its build tools as 'build-requires' in "
+                          + describeSettingsTable()));
         });
   }
 
@@ -409,13 +418,15 @@ record BuildFixAdvisor(
       case PROJECT ->
           Optional.of(
               BuildFailureHint.of(
-                  message
-                      + ", which the project does not declare: add it to 'requires' in [build-system]"));
+                  Hint.of(
+                      message
+                          + ", which the project does not declare: add it to 'requires' in [build-system]")));
       case INTERPRETER ->
           Optional.of(
               BuildFailureHint.of(
-                  message
-                      + ", and --no-isolation installs no build tools; install it, or leave that option out"));
+                  Hint.of(
+                      message
+                          + ", and --no-isolation installs no build tools; install it, or leave that option out")));
     };
   }
 
@@ -431,9 +442,9 @@ record BuildFixAdvisor(
   /// change the user's settings by requiring a package whose build fails.
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
-        ? BuildFailureHint.alreadyApplied(message + ", though it has the setting for that")
+        ? BuildFailureHint.alreadyApplied(Hint.of(message + ", though it has the setting for that"))
         : BuildFailureHint.of(
-            message + config.file().formatHint(suggestion),
+            List.of(Hint.of(message), config.file().suggestionHint("to fix that", suggestion)),
             Optional.of(suggestion).filter(_ -> knownProjects().anyMatch(release.name()::equals)));
   }
 }

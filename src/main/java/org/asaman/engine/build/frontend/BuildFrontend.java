@@ -22,6 +22,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -290,7 +291,7 @@ public record BuildFrontend(
   }
 
   private static AsamanException backendError(SourcePackage source, String message) {
-    return BuildLogReporter.errorWithoutLog(source, message, "tell its maintainers");
+    return BuildLogReporter.errorWithoutLog(source, message, Hint.of("tell its maintainers"));
   }
 
   private void cacheResult(BuildAction action, Attempt attempt) throws InterruptedException {

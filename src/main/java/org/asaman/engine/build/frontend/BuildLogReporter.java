@@ -14,6 +14,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -80,10 +82,10 @@ public record BuildLogReporter(
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
-            buildStrategy.describeFailure(message),
+            Message.of(buildStrategy.describeFailure(message))
+                .withHints(explanation.hint().hints()),
             explanation.lines(),
             save(source, result).toString(),
-            explanation.hint().text(),
             explanation.hint().suggestedSettings()));
   }
 
@@ -93,9 +95,9 @@ public record BuildLogReporter(
   }
 
   /// Returns the hint for a package whose build produces no usable wheel.
-  public String workaroundHint(SourcePackage source) {
+  public Hint workaroundHint(SourcePackage source) {
     return source.isLocalProject()
-        ? "correct its build"
+        ? Hint.of("correct its build")
         : buildStrategy.onlyBinaryHint(source.name());
   }
 
@@ -103,13 +105,14 @@ public record BuildLogReporter(
     return errorWithoutLog(
         source,
         "has machine code, and on Windows asaman builds only pure wheels",
-        "build it on Linux, such as in the Windows Subsystem for Linux");
+        Hint.of("build it on Linux, such as in the Windows Subsystem for Linux"));
   }
 
   /// Returns a build error without a log excerpt, for failures that the log does not explain.
-  public static AsamanException errorWithoutLog(SourcePackage source, String message, String hint) {
+  public static AsamanException errorWithoutLog(
+      SourcePackage source, String message, Hint... hints) {
     return new AsamanException(
-        new Problem.BuildFailed(source.subject(), message, List.of(), "", hint));
+        new Problem.BuildFailed(source.subject(), message, List.of(), "", hints));
   }
 
   /// Saves a build's full log in the cache's `logs` folder and returns its path. The file name
@@ -132,7 +135,7 @@ public record BuildLogReporter(
     } catch (FileAlreadyExistsException _) {
       // A concurrent run has already saved this log.
     } catch (IOException e) {
-      throw AsamanException.badFile(logFile, "cannot be written", e, "");
+      throw AsamanException.badFile(logFile, "cannot be written", e);
     }
     return logFile;
   }

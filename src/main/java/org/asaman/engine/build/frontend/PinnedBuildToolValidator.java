@@ -13,6 +13,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Requirement;
 
@@ -128,7 +129,7 @@ public final class PinnedBuildToolValidator {
                   source.subject(),
                   pinnedVersion,
                   BuildBackendResponse.abbreviate(differences.getFirst())),
-          "name " + pinnedVersion + " in the setting 'python'");
+          Hint.of("name " + pinnedVersion + " in the setting 'python'"));
     }
   }
 

@@ -20,6 +20,7 @@ import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 
@@ -91,9 +92,8 @@ public final class RustCrateProvider {
         && !vendoredCrates.generatedLocks().isEmpty()
         && warnedPackages.add(source.subject())) {
       listener.warn(
-          source.subject()
-              + ": has no Cargo.lock, so asaman chose the versions of its crates; "
-              + pinningHint(source));
+          source.subject() + ": has no Cargo.lock, so asaman chose the versions of its crates",
+          pinningHint(source));
     }
     return Optional.of(vendoredCrates);
   }
@@ -103,12 +103,12 @@ public final class RustCrateProvider {
   /// The crates of third-party packages are pinned in asaman's lock file. The user's own project
   /// must use a `Cargo.lock` instead, so that changing a crate needs no update to asaman's lock
   /// file.
-  private static String pinningHint(SourcePackage source) {
+  private static Hint pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
-          "pin them with asaman lock and a requirements file";
-      case FOLDER -> "to pin them, run cargo generate-lockfile and commit Cargo.lock";
-      case PROJECT_SDIST -> "to pin them, include Cargo.lock in your source distribution";
+          Hint.of("pin them with asaman lock and a requirements file");
+      case FOLDER -> Hint.of("to pin them, run cargo generate-lockfile and commit Cargo.lock");
+      case PROJECT_SDIST -> Hint.of("to pin them, include Cargo.lock in your source distribution");
     };
   }
 
@@ -121,7 +121,7 @@ public final class RustCrateProvider {
       throw AsamanException.badFile(
           source.subject(),
           "has a crate from git, which a bundle cannot hold",
-          "leave it out, and build it with a network");
+          Hint.of("leave it out, and build it with a network"));
     }
     vendoredCrates
         .crates()
@@ -169,8 +169,7 @@ public final class RustCrateProvider {
             ? AsamanException.badArchive(
                 invalidInput.file() + ":" + invalidInput.line(),
                 "",
-                invalidInput.message()
-                    + (invalidInput.hint().isEmpty() ? "" : "; " + invalidInput.hint()))
+                invalidInput.message().oneLine())
             : e;
       }
       cratesByRequest.put(request, vendoredCrates);

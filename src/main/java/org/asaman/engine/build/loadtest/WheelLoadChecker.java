@@ -25,12 +25,13 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.toml.TomlValueFormatter;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.PublishedWheelFileList;
 import org.asaman.formats.wheel.WheelName;
@@ -113,16 +114,17 @@ public record WheelLoadChecker(
       String message = "does not load: " + defect.get();
       if (system.rules().requiresLoadTest() && !isDisabled) {
         BuildFailureHint hint =
-            settingsHint.orElseGet(() -> BuildFailureHint.of(manualFixHint(defect.get(), source)));
+            settingsHint.orElseGet(
+                () -> BuildFailureHint.of(manualFixHints(defect.get(), source), Optional.empty()));
         return new Verdict(
             failedResult,
             Optional.of(
                 new Problem.BuildFailed(
                     source.subject(),
-                    system.buildStrategy().describeFailure(message),
+                    Message.of(system.buildStrategy().describeFailure(message))
+                        .withHints(hint.hints()),
                     List.of(),
                     response.logPath(),
-                    hint.text(),
                     hint.suggestedSettings())));
       }
 
@@ -133,7 +135,7 @@ public record WheelLoadChecker(
               + (isDisabled
                   ? ""
                   : "; try asaman lock --hermetic --upgrade, or "
-                      + SdistFinder.onlyBinaryHint(wheel.name())));
+                      + SdistFinder.onlyBinaryHint(wheel.name()).oneLine()));
       return new Verdict(failedResult, Optional.empty());
     }
     if (failures.isEmpty()) {
@@ -251,8 +253,8 @@ public record WheelLoadChecker(
             "does not load in " + python + ": " + failure,
             List.of(),
             response.logPath(),
-            "update it, or " + SdistFinder.onlyBinaryHint(release.name().value()),
-            Optional.empty()));
+            Hint.of(
+                "update it, or " + SdistFinder.onlyBinaryHint(release.name().value()).oneLine())));
   }
 
   /// Returns the package's `imports` setting, which lists the modules to test.
@@ -423,49 +425,48 @@ public record WheelLoadChecker(
         .filter(hint -> hint.suggestedSettings().isPresent());
   }
 
-  private String manualFixHint(WheelLoadFailure defect, SourcePackage source) {
-    String workaround = logs.workaroundHint(source);
-    String systemLibrariesSetting =
-        "system-libraries = " + TomlValueFormatter.array(List.of(defect.detail()));
+  private List<Hint> manualFixHints(WheelLoadFailure defect, SourcePackage source) {
+    Hint systemLibraryHint =
+        source.settingsHint(
+            "to take it from the system that runs the wheel",
+            Map.of("system-libraries", List.of(defect.detail())));
     return switch (defect.kind()) {
       case EMBEDS_PYTHON ->
-          "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false";
+          List.of(
+              Hint.of(
+                  "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false"));
       case LIBRARY ->
-          "copy it to where the package looks for it"
-              + source.settingSnippet(
-                  formatIncludeSetting(defect, source)
-                      + "\n# Or else leave it to the system: "
-                      + systemLibrariesSetting);
+          List.of(
+              source.settingsHint(
+                  "to copy it to where the package looks for it", includeSettings(defect, source)),
+              systemLibraryHint);
       case OPENED_LIBRARY ->
-          "take it from the system that runs the wheel"
-              + source.settingSnippet(
-                  systemLibrariesSetting
-                      + ("\nOr else, if the package also looks in a folder of its own:\n"
-                              + formatIncludeSetting(defect, source))
-                          .replace("\n", "\n# "));
+          List.of(
+              systemLibraryHint,
+              source.settingsHint(
+                  "or else, if the package also looks in a folder of its own",
+                  includeSettings(defect, source)));
       default ->
-          workaround
-              + ", or set libraries, environment or patches in "
-              + source.settingsLocation()
-              + "; if the wheel works for you, set imports = [] there";
+          List.of(
+              logs.workaroundHint(source),
+              Hint.of("or set libraries, environment or patches in " + source.settingsLocation()),
+              source.settingsHint("if the wheel works for you", Map.of("imports", List.of())));
     };
   }
 
-  private String formatIncludeSetting(WheelLoadFailure defect, SourcePackage source) {
+  private Map<String, ?> includeSettings(WheelLoadFailure defect, SourcePackage source) {
     Optional<String> libraryPath = findPinnedLibrary(defect, source);
     String condaPackage =
         DistroPackageLookup.findCondaPackage(
                 DistroPackageLookup.Kind.LIBRARY,
                 BundledLibrary.stemOf(defect.detail()).replaceFirst("^lib", ""))
             .orElse("the package of conda-forge that has it");
-    return (libraryPath.isPresent()
-            ? ""
-            : "libraries = " + TomlValueFormatter.array(List.of(condaPackage)) + "\n")
-        + "include = "
-        + TomlValueFormatter.inlineTable(
-            Map.of(
-                libraryPath.orElse("lib/" + defect.detail()),
-                TomlValueFormatter.string(
-                    defect.location().replaceFirst("[./].*", "") + "/" + defect.detail())));
+    Map<String, String> include =
+        Map.of(
+            libraryPath.orElse("lib/" + defect.detail()),
+            defect.location().replaceFirst("[./].*", "") + "/" + defect.detail());
+    return libraryPath.isPresent()
+        ? Map.of("include", include)
+        : Map.of("libraries", List.of(condaPackage), "include", include);
   }
 }

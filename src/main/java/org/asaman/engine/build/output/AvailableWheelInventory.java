@@ -20,6 +20,8 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -38,9 +40,9 @@ import org.asaman.formats.wheel.WheelName;
 ///   as those that asaman downloaded
 public record AvailableWheelInventory(
     Path location,
-    String hint,
+    Hint hint,
     NavigableMap<Release, List<Supplier<CheckedWheel>>> byRelease,
-    List<String> warnings,
+    List<Message> warnings,
     Predicate<Path> needsNoBuildRecord) {
   /// A wheel with its size and hash.
   ///
@@ -63,7 +65,7 @@ public record AvailableWheelInventory(
     }
   }
 
-  public AvailableWheelInventory(Path location, String hint) {
+  public AvailableWheelInventory(Path location, Hint hint) {
     this(location, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
   }
 
@@ -76,7 +78,7 @@ public record AvailableWheelInventory(
     AvailableWheelInventory wheels =
         new AvailableWheelInventory(
             folder,
-            "build it with asaman, or name the folder with -w",
+            Hint.of("build it with asaman, or name the folder with -w"),
             new TreeMap<>(),
             new ArrayList<>(),
             needsNoBuildRecord);
@@ -101,7 +103,7 @@ public record AvailableWheelInventory(
         Release release = name.release();
         wheels.add(release, () -> validate(file, requirements, release, foreign));
       } catch (IllegalArgumentException e) {
-        wheels.warnings.add(file + " is ignored: " + e.getMessage());
+        wheels.warnings.add(Message.of(file + " is ignored: " + e.getMessage()));
       }
     }
     return wheels;
@@ -153,9 +155,9 @@ public record AvailableWheelInventory(
     } catch (NoSuchFileException _) {
       return List.of();
     } catch (NotDirectoryException _) {
-      throw AsamanException.badFile(folder, "not a folder", "");
+      throw AsamanException.badFile(folder, "not a folder");
     } catch (IOException _) {
-      throw AsamanException.badFile(folder, "cannot be listed", "check who may read it");
+      throw AsamanException.badFile(folder, "cannot be listed", Hint.of("check who may read it"));
     }
   }
 
@@ -181,12 +183,12 @@ public record AvailableWheelInventory(
         throw AsamanException.badFile(
             file,
             "is not the wheel that asaman built (its build record differs)",
-            "build it again");
+            Hint.of("build it again"));
       }
       return new CheckedWheel(
           file, digest.size(), Hash.sha256(digest.hash()), foreign, record, /* readable= */ true);
     } catch (IOException _) {
-      throw AsamanException.badFile(file, "cannot be read", "check who may read it");
+      throw AsamanException.badFile(file, "cannot be read", Hint.of("check who may read it"));
     }
   }
 

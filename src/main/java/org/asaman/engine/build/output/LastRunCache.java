@@ -99,7 +99,7 @@ public final class LastRunCache implements ProgressListener {
   public LastRunCache(SharedBuildResources resources, List<?> keyParts, ProgressListener listener) {
     this.store = resources.store();
     this.environment = TrackedEnvironmentVariables.of(resources.environment());
-    this.key = Digest.ofUtf8("run 9\n" + Path.of("").toAbsolutePath() + "\n" + keyParts);
+    this.key = Digest.ofUtf8("run 10\n" + Path.of("").toAbsolutePath() + "\n" + keyParts);
     this.listener = listener;
   }
 
@@ -159,13 +159,9 @@ public final class LastRunCache implements ProgressListener {
   }
 
   private void recordEvent(ProgressEvent event) {
-    switch (event) {
-      case ProgressEvent.Note(String text) -> messages.add("N" + text);
-      case ProgressEvent.VerboseMessage(ProgressEvent message) -> recordEvent(message);
-      case ProgressEvent.Warning(String text) -> messages.add("W" + text);
-      case ProgressEvent.WarningDetail(String text) -> messages.add("D" + text);
-      case ProgressEvent.UncacheableRun _ -> uncacheable = true;
-      default -> {}
+    MessageEventCodec.encode(event).ifPresent(messages::add);
+    if (event instanceof ProgressEvent.UncacheableRun) {
+      uncacheable = true;
     }
   }
 
@@ -176,7 +172,7 @@ public final class LastRunCache implements ProgressListener {
     Optional<T> result = entry.map(Entry::result).flatMap(parser);
     if (result.isPresent()) {
       entry.orElseThrow().messages().stream()
-          .map(LastRunCache::parseMessage)
+          .flatMap(text -> MessageEventCodec.decode(text).stream())
           .forEach(listener::onEvent);
     }
     return result;
@@ -223,14 +219,5 @@ public final class LastRunCache implements ProgressListener {
       String namePattern) {
     return Digest.ofUtf8(List.of(files, results, environment.digest(namePattern)).toString())
         .hash();
-  }
-
-  private static ProgressEvent parseMessage(String line) {
-    String text = line.replaceFirst("^.", "");
-    return line.startsWith("W")
-        ? new ProgressEvent.Warning(text)
-        : line.startsWith("D")
-            ? new ProgressEvent.WarningDetail(text)
-            : new ProgressEvent.Note(text);
   }
 }

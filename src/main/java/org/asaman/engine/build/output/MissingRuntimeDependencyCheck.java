@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
@@ -18,7 +19,7 @@ public final class MissingRuntimeDependencyCheck {
   private MissingRuntimeDependencyCheck() {}
 
   /// Returns a warning for each wheel with missing dependencies.
-  public static Stream<String> warnings(BuildResult.InterpreterResult result) {
+  public static Stream<Message> warnings(BuildResult.InterpreterResult result) {
     return findMissing(
             result.outcomes().stream().flatMap(outcome -> outcome.outputFile().stream()).toList(),
             result.interpreter().markers())
@@ -30,7 +31,8 @@ public final class MissingRuntimeDependencyCheck {
                 + entry.getValue().stream()
                     .map(ProjectName::value)
                     .collect(Collectors.joining(", "))
-                + ", which you did not list: pip cannot install it");
+                + ", which you did not list: pip cannot install it")
+        .map(Message::of);
   }
 
   /// Maps each package to its runtime dependencies that have no wheel in `wheels`.

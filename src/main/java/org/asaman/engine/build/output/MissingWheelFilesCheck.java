@@ -2,6 +2,7 @@ package org.asaman.engine.build.output;
 
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
@@ -89,8 +91,7 @@ public final class MissingWheelFilesCheck {
             "its wheel is empty, and " + message,
             missingFilesHint(wheel, missingFiles));
       }
-      listener.warn(
-          wheel.subject() + ": " + message + "; " + missingFilesHint(wheel, missingFiles));
+      listener.warn(wheel.subject() + ": " + message, missingFilesHint(wheel, missingFiles));
     }
     List<String> missingLibraries = publishedPaths.librariesNotIn(paths);
     Supplier<PublishedWheelFileList> pinnedLibraries =
@@ -105,15 +106,15 @@ public final class MissingWheelFilesCheck {
         .collect(
             Collectors.groupingBy(
                 library -> missingLibraryHint(wheel, paths, pinnedLibraries, library),
-                TreeMap::new,
+                () -> new TreeMap<Hint, List<String>>(Comparator.comparing(Hint::oneLine)),
                 Collectors.toList()))
         .forEach((hint, names) ->
             listener.note(
-                "%s: only the published wheel bundles %s; %s"
+                "%s: only the published wheel bundles %s"
                     .formatted(
                         wheel.subject(),
-                        ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES),
-                        hint)));
+                        ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES)),
+                hint));
     return new WheelCheckResults(
         Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
   }
@@ -123,46 +124,54 @@ public final class MissingWheelFilesCheck {
   ///
   /// The usual advice is to add the library to the `libraries` setting. If the library was already
   /// available to the build, the advice is to use the published wheel.
-  private String missingLibraryHint(
+  private Hint missingLibraryHint(
       BuiltWheel wheel,
       List<String> paths,
       Supplier<PublishedWheelFileList> pinnedLibraries,
       String library) {
     if (!system.bundlesLibraries()) {
-      return "this one does without them, or takes them from your system";
+      return Hint.of("this one does without them, or takes them from your system");
     }
     if (library.startsWith("libbrotli")
         && new PublishedWheelFileList(paths).hasLibrary("libfreetype.so")) {
-      return "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
-          + publishedWheelHint(wheel);
+      return Hint.of(
+          "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
+              + publishedWheelHint(wheel).oneLine());
     }
     return pinnedLibraries.get().hasLibrary(library + ".so")
-        ? "this build had them and did not use them, so if you miss a feature, "
-            + publishedWheelHint(wheel)
-        : "if you miss a feature, set 'libraries' in " + wheel.source().settingsLocation();
+        ? Hint.of(
+            "this build had them and did not use them, so if you miss a feature, "
+                + publishedWheelHint(wheel).oneLine())
+        : Hint.of("if you miss a feature, set 'libraries' in " + wheel.source().settingsLocation());
   }
 
-  private String publishedWheelHint(BuiltWheel wheel) {
+  private Hint publishedWheelHint(BuiltWheel wheel) {
     return system.buildStrategy().onlyBinaryHint(wheel.release().name());
   }
 
-  private String missingFilesHint(BuiltWheel wheel, List<String> missingFiles) {
-    String fallbackHint = publishedWheelHint(wheel);
+  private Hint missingFilesHint(BuiltWheel wheel, List<String> missingFiles) {
+    Hint fallbackHint = publishedWheelHint(wheel);
     if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
-      return "its build probably missed a library, a compiler or a switch; "
-          + system.distroPackageLookup().missingExtensionHint(wheel.source().settingsLocation())
-          + ", or "
-          + fallbackHint;
+      return Hint.of(
+          "its build probably missed a library, a compiler or a switch; "
+              + system
+                  .distroPackageLookup()
+                  .missingExtensionHint(wheel.source().settingsLocation())
+                  .oneLine()
+              + ", or "
+              + fallbackHint.oneLine());
     }
     SourcePackage.SdistFile sdist = wheel.source().sdist();
     Set<String> sdistPaths =
         SdistFileListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
     return sdistPaths.stream()
             .anyMatch(path -> ("/" + path).endsWith("/" + missingFiles.getFirst()))
-        ? "its build backend probably needs a git checkout or other build tools to find them; set extra-build-requires or patches for it, or "
-            + fallbackHint
-        : "its sdist does not have them; if you need them, add them with the setting sources, or "
-            + fallbackHint;
+        ? Hint.of(
+            "its build backend probably needs a git checkout or other build tools to find them; set extra-build-requires or patches for it, or "
+                + fallbackHint.oneLine())
+        : Hint.of(
+            "its sdist does not have them; if you need them, add them with the setting sources, or "
+                + fallbackHint.oneLine());
   }
 
   PublishedWheelFileList publishedPaths(SourcePackage source) {
@@ -199,10 +208,9 @@ public final class MissingWheelFilesCheck {
       List<String> names =
           wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(List.of());
       if (wheel.isPresent() && names.isEmpty()) {
-        listener.onEvent(
-            new ProgressEvent.VerboseMessage(
-                source.subject()
-                    + " is not compared: its published wheel is too large or cannot be read"));
+        listener.verbose(
+            source.subject()
+                + " is not compared: its published wheel is too large or cannot be read");
       } else if (wheel.isEmpty() && sdistIndex.isIndexDisabled()) {
         reportSkippedOnce("no index is used");
       } else if (!sdistIndex.isIndexDisabled()) {

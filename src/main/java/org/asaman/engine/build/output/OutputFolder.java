@@ -26,6 +26,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 
 /// Writes wheels and their build records (`*.build.json`) to the output folder. Writes are atomic,
 /// so a partial file is never visible.
@@ -34,7 +35,7 @@ public final class OutputFolder {
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
   private static final Duration MAX_TEMP_FILE_AGE = Duration.ofDays(1);
-  private static final String HINT = "correct that, or choose another output folder";
+  private static final Hint HINT = Hint.of("correct that, or choose another output folder");
 
   private final Path folder;
   private final Path recordFolder;

@@ -15,6 +15,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 
@@ -28,7 +29,7 @@ public record WheelWarningReporter(
   private static final int MAX_LISTED_FILES = 8;
 
   void report(BuiltWheel wheel) {
-    List<String> warnings = new ArrayList<>();
+    List<Message> warnings = new ArrayList<>();
     wheel
         .attempt()
         .requirements()
@@ -37,48 +38,53 @@ public record WheelWarningReporter(
         .filter(_ -> wheel.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(cutoff ->
             warnings.add(
-                (wheel.source().sdist().uploadTime().isEmpty()
-                        ? "its upload date is not known"
-                        : "your settings fit no earlier date")
-                    + ", so it uses the build tools of "
-                    + cutoff.instant().toString().substring(0, 10)
-                    + (wheel.source().sdist().url().isPresent()
-                        ? "; asaman lock pins them"
-                        : "; choose a date with --exclude-newer")));
+                Message.of(
+                    (wheel.source().sdist().uploadTime().isEmpty()
+                            ? "its upload date is not known"
+                            : "your settings fit no earlier date")
+                        + ", so it uses the build tools of "
+                        + cutoff.instant().toString().substring(0, 10)
+                        + (wheel.source().sdist().url().isPresent()
+                            ? "; asaman lock pins them"
+                            : "; choose a date with --exclude-newer"))));
     if (!hasBuildLock) {
       warnings.addAll(wheel.attempt().requirements().cutoffWarnings(index));
     }
     if (wheel.source().config().allowsNetwork()) {
       warnings.add(
-          "was built with network access (allow-network): nobody checked what it downloaded");
+          Message.of(
+              "was built with network access (allow-network): nobody checked what it downloaded"));
     }
 
-    warnings.addAll(wheel.warnings());
+    wheel.warnings().forEach(warning -> warnings.add(Message.of(warning)));
     if (!wheel.prebuiltBinaries().isEmpty()) {
       warnings.add(
-          "its build only copied machine code from the sdist, so nobody here compiled it: "
-              + ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES));
+          Message.of(
+              "its build only copied machine code from the sdist, so nobody here compiled it: "
+                  + ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES)));
     }
     PackageBuildConfig settings = wheel.source().config();
     if (!rules.bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(
-          "'include' and 'system-libraries' change nothing here; run asaman lock --hermetic --upgrade");
+          Message.of(
+              "'include' and 'system-libraries' change nothing here; run asaman lock --hermetic --upgrade"));
     }
     WheelName name = WheelName.parse(wheel.fileName());
     if (settings.autoBuildTag()
         ? !name.hasAutoBuildTag()
         : settings.get(PackageSettings.BUILD_TAG).isPresent()
             && !settings.get(PackageSettings.BUILD_TAG).equals(name.build())) {
-      warnings.add("'build-tag' changes nothing in a raw wheel");
+      warnings.add(Message.of("'build-tag' changes nothing in a raw wheel"));
     }
     bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isGpl)
         .ifPresent(names ->
             warnings.add(
-                "bundles code under the GPL, whose terms apply if you pass the wheel on: "
-                    + names));
-    warnings.forEach(warning -> listener.warn(wheel.subject() + ": " + warning));
+                Message.of(
+                    "bundles code under the GPL, whose terms apply if you pass the wheel on: "
+                        + names)));
+    warnings.forEach(warning -> listener.warn(warning.at(wheel.subject())));
     bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isMissingLicenseText)
         .map(names ->
             new ProgressEvent.Warning(

@@ -30,6 +30,7 @@ import org.asaman.engine.toolchain.SharedBuildResources;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Builds an sdist from a project folder. If the sdist is meant for publishing, also warns about
@@ -199,24 +200,21 @@ public record ProjectSdistBuilder(
               + " has no git commit, so nobody can compare this release with a repository");
       return;
     }
-    warnAboutFiles("uncommitted changes", checkout.findUncommittedChanges(), "commit or undo them");
+    warnAboutFiles(
+        "uncommitted changes", checkout.findUncommittedChanges(), Hint.of("commit or undo them"));
     warnAboutFiles(
         "untracked files in " + sdist.fileName(),
         checkout.findUntrackedFiles(
             SdistFileListing.read(sdist.fileName(), sdist.digest(), resources.store())),
-        "commit or remove them");
+        Hint.of("commit or remove them"));
   }
 
-  private void warnAboutFiles(String description, List<String> files, String hint) {
+  private void warnAboutFiles(String description, List<String> files, Hint hint) {
     if (!files.isEmpty()) {
 
       listener.warn(
-          description
-              + ": "
-              + ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES)
-              + "; "
-              + hint
-              + ", or another clone may give other bytes");
+          description + ": " + ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES),
+          Hint.of(hint.text() + ", or another clone may give other bytes"));
     }
   }
 }

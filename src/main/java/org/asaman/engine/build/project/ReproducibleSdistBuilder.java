@@ -101,7 +101,7 @@ public record ReproducibleSdistBuilder(
           ? new AsamanException(new Problem.BadArchive(fileName, member, message), e)
           : e;
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e, "");
+      throw AsamanException.badFile(folder, "cannot be written", e);
     } finally {
       store.deleteTempFolder(folder);
     }
@@ -121,7 +121,7 @@ public record ReproducibleSdistBuilder(
   /// Writes an sdist from the cache into `folder`, and returns the new file's path.
   public Path materialize(BuiltWheel sdist, Path folder) {
     Path file = folder.resolve(sdist.fileName());
-    ExceptionTranslator.write(file, "", () -> store.materialize(sdist.digest(), file));
+    ExceptionTranslator.write(file, () -> store.materialize(sdist.digest(), file));
     return file;
   }
 

@@ -34,7 +34,7 @@ public final class SdistBuildSettingsReader {
                 .filter(_ -> !config.packageEntries().isEmpty())
                 .filter(Files::isRegularFile)
                 .flatMap(_ ->
-                    TomlTableReader.read(pyproject, 1L << 20, "")
+                    TomlTableReader.read(pyproject, 1L << 20)
                         .tableOrEmpty("project")
                         .parseOptional("name", ProjectName::of))
                 .orElse(SourcePackage.PLACEHOLDER_RELEASE.name()),

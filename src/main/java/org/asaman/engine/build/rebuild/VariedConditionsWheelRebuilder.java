@@ -32,6 +32,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -195,7 +196,7 @@ public record VariedConditionsWheelRebuilder(
           new Problem.SandboxUnavailable(
               wheel.subject()
                   + " may use the network (allow-network), and builds on a server have none",
-              "run asaman stress without --remote"));
+              Hint.of("run asaman stress without --remote")));
     }
 
     SystemToolchain remoteToolchain =

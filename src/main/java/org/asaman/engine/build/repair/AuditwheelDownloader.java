@@ -10,6 +10,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.ClasspathResources;
@@ -49,7 +50,7 @@ public record AuditwheelDownloader(
     if (Version.parse(interpreter.version()).compareTo(MIN_PYTHON_VERSION) < 0) {
       throw interpreter.unsuitableError(
           "is too old for --repair: " + subject + " needs Python " + MIN_PYTHON_VERSION,
-          "build without --repair, or with a newer --python");
+          Hint.of("build without --repair, or with a newer --python"));
     }
     List<BuildToolWheel> cachedWheels =
         offlineSource.isPresent() && system.bundlesLibraries()
@@ -65,7 +66,8 @@ public record AuditwheelDownloader(
               new Problem.NotFound(
                   subject + " and what it needs",
                   offlineSource.get(),
-                  "use --repair once with an index and the same --cache-dir, which then has them"),
+                  Hint.of(
+                      "use --repair once with an index and the same --cache-dir, which then has them")),
               e)
           : e;
     }

@@ -145,7 +145,6 @@ public record AuditwheelRunner(
             source.subject(),
             "repairing the wheel " + description,
             logLines.subList(Math.max(0, logLines.size() - 5), logLines.size()),
-            store.verifiedPath(result.log()).toString(),
-            ""));
+            store.verifiedPath(result.log()).toString()));
   }
 }

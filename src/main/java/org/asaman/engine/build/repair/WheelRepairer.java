@@ -22,6 +22,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import tools.jackson.databind.JsonNode;
 
 /// Repairs platform wheels with auditwheel and strips their binaries, after the build.
@@ -185,7 +186,7 @@ public record WheelRepairer(
               + (platform.equals(WheelRepairSettings.AUTO) ? "" : " to " + platform)
               + ": "
               + json.path("refused").asString(""),
-          json.path("hint").asString(""));
+          json.path("hint").asString("").lines().limit(1).map(Hint::of).toArray(Hint[]::new));
     }
     List<Library> libraries = new ArrayList<>();
     for (JsonNode library : json.path("libraries")) {

@@ -25,6 +25,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.problem.Hint;
 
 /// Builds the packages of one run concurrently, each after its build requirements. A failure stops
 /// only the packages that depend on the failed one.
@@ -197,7 +198,7 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
       throw BuildLogReporter.errorWithoutLog(
           source,
           "was not built, because it needs " + String.join(", ", failedPackages),
-          "fix that first");
+          Hint.of("fix that first"));
     }
   }
 

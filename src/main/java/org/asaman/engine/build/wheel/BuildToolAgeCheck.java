@@ -25,6 +25,7 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -41,8 +42,8 @@ public record BuildToolAgeCheck(
     TargetSystem system,
     LockedDistributionVerifier distributionVerifier,
     ProgressListener listener) {
-  private static final String LATER_DATE_HINT =
-      "to allow it, set a later exclude-newer in your settings for asaman";
+  private static final Hint LATER_DATE_HINT =
+      Hint.of("to allow it, set a later exclude-newer in your settings for asaman");
 
   /// Throws if a build tool of `source` was uploaded to the index after the `exclude-newer` date.
   void checkTool(
@@ -85,10 +86,10 @@ public record BuildToolAgeCheck(
       throw pins.pinFile()
           .invalidPin(
               message,
-              "if you changed that date, run asaman "
-                  + (request.packages().isSynced() ? "sync" : "lock")
-                  + "; "
-                  + LATER_DATE_HINT);
+              Hint.of(
+                  "if you changed that date, run asaman "
+                      + (request.packages().isSynced() ? "sync" : "lock")),
+              LATER_DATE_HINT);
     }
     if (uploadTime.isAfter(currentLimit.cutoff(now))) {
       listener.warn(
@@ -198,7 +199,7 @@ public record BuildToolAgeCheck(
                 .option("--exclude-newer")
                 .map(BuildToolAgeCheck::parseExcludeNewer)
                 .orElse(installerLimit),
-        reason -> AsamanException.badFile(config.file(), reason, "correct exclude-newer"));
+        reason -> AsamanException.badFile(config.file(), reason, Hint.of("correct exclude-newer")));
   }
 
   /// Parses an `exclude-newer` value, which is a date or a duration. asaman reads a date as the

@@ -44,6 +44,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.DependencyCooldown;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
@@ -199,7 +200,7 @@ public final class BuildToolWheelBuilder {
                 BuildRequirementResolver.resolutionError(
                     requester.subject(),
                     toolToBuild.get().displayName() + " has no sdist",
-                    "take it out of no-binary, and remove any patch for it"));
+                    Hint.of("take it out of no-binary, and remove any patch for it")));
       } catch (AsamanException e) {
         missingTool =
             new MissingTool(
@@ -404,7 +405,8 @@ public final class BuildToolWheelBuilder {
                         + " says that "
                         + name
                         + " is not from an index, and this run has no source of it",
-                    "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]"));
+                    Hint.of(
+                        "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]")));
     if (line.target().fileName().filter(ArchiveFileExtensions::isWheel).isPresent()) {
       return downloadWheel(
           new WheelDownloadPlan(
@@ -510,7 +512,7 @@ public final class BuildToolWheelBuilder {
       throw BuildRequirementResolver.resolutionError(
           requester.subject(),
           "these tools need each other to be built: " + String.join(", ", buildStack) + ", " + name,
-          "let one of them be a wheel of your index");
+          Hint.of("let one of them be a wheel of your index"));
     }
     ValueOrProblem<BuildToolWheel> result = resultsBySource.get(sourceKey);
     if (result == null) {
@@ -537,12 +539,10 @@ public final class BuildToolWheelBuilder {
   private BuildToolWheel rememberBuiltTool(BuiltWheel wheel, ProjectName name) {
     if (!wheel.source().name().equals(name)) {
       throw AsamanException.badFile(
-          wheel.subject(), "is not the source of " + name, "correct [tool.uv.sources]");
+          wheel.subject(), "is not the source of " + name, Hint.of("correct [tool.uv.sources]"));
     }
     listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
-    listener.onEvent(
-        new ProgressEvent.VerboseMessage(
-            "the build tool " + wheel.release().displayName() + " is built from source"));
+    listener.verbose("the build tool " + wheel.release().displayName() + " is built from source");
     BuildToolWheel tool = toToolWheel(wheel);
     toolsByPin.put(
         tool.toPin(),

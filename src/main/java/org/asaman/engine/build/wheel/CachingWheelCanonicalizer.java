@@ -140,7 +140,7 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
     } catch (AsamanException e) {
       throw withPackageName(e, folder, source);
     } catch (IOException e) {
-      throw AsamanException.badFile(rawFile, "cannot be written", e, "");
+      throw AsamanException.badFile(rawFile, "cannot be written", e);
     } finally {
       store.deleteTempFolder(folder);
     }

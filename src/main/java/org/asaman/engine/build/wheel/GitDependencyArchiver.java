@@ -32,6 +32,7 @@ import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -185,7 +186,8 @@ public record GitDependencyArchiver(
     DistributionFile file = request.lockedSdist().orElseThrow();
     Optional<Digest> archive = file.digest().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
-      throw AsamanException.notFound(target.toString(), location, "run asaman bundle again");
+      throw AsamanException.notFound(
+          target.toString(), location, Hint.of("run asaman bundle again"));
     }
     return new ArchivedCommit(
         version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));

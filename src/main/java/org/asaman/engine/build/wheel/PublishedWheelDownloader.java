@@ -17,6 +17,7 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -144,6 +145,6 @@ public record PublishedWheelDownloader(
                     + " for this Python"
                     + (line.hashes().isEmpty() ? "" : " with a listed hash"),
                 sourceFetcher.index().describeLocations(),
-                "check the hashes, or take " + name + " out of only-binary"));
+                Hint.of("check the hashes, or take " + name + " out of only-binary")));
   }
 }

@@ -21,6 +21,7 @@ import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -203,7 +204,7 @@ public record SourceCodePreparer(
                       + source.subject()
                       + " requires "
                       + specifier,
-                  "pass another one with --python");
+                  Hint.of("pass another one with --python"));
         });
     return source;
   }

@@ -31,6 +31,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -188,7 +189,7 @@ public final class BuildRequirementResolver {
           new Problem.UnresolvedBuildRequirements(
               packageLabel,
               List.of(requirement + ": " + e.getMessage()),
-              "its marker is invalid; tell the maintainers"),
+              Hint.of("its marker is invalid; tell the maintainers")),
           e);
     }
   }
@@ -203,7 +204,7 @@ public final class BuildRequirementResolver {
       throw resolutionError(
           packageLabel,
           "required from an address instead of an index: " + String.join(", ", urlRequirements),
-          "such build tools have no hash and can change at any time");
+          Hint.of("such build tools have no hash and can change at any time"));
     }
   }
 
@@ -269,7 +270,8 @@ public final class BuildRequirementResolver {
           lines.add(file + " " + Files.size(file) + " " + Files.getLastModifiedTime(file));
         }
       } catch (IOException e) {
-        throw AsamanException.badFile(path, "cannot be read", e, "--find-links needs a folder");
+        throw AsamanException.badFile(
+            path, "cannot be read", e, Hint.of("--find-links needs a folder"));
       }
     }
     return lines;
@@ -418,8 +420,9 @@ public final class BuildRequirementResolver {
   }
 
   /// Returns the exception to throw when a package's build requirements cannot be satisfied.
-  public static AsamanException resolutionError(String packageLabel, String message, String hint) {
+  public static AsamanException resolutionError(
+      String packageLabel, String message, Hint... hints) {
     return new AsamanException(
-        new Problem.UnresolvedBuildRequirements(packageLabel, List.of(message), hint));
+        new Problem.UnresolvedBuildRequirements(packageLabel, List.of(message), hints));
   }
 }

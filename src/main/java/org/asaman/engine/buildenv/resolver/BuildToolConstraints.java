@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.InstallerBuildSettings.Constraint;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -59,7 +60,7 @@ public record BuildToolConstraints(
       throw BuildRequirementResolver.resolutionError(
           packageLabel,
           pin.release().displayName() + ": no file has a hash of its build constraint",
-          "check the constraint and the index");
+          Hint.of("check the constraint and the index"));
     }
     return new PinnedBuildRequirement(pin.name(), pin.version(), allowedHashes);
   }

@@ -14,6 +14,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Downloads the wheel of each pinned build requirement, and verifies its hash.
@@ -119,7 +120,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
             BuildRequirementResolver.resolutionError(
                 packageLabel,
                 pin.name() + " " + pin.version() + " has no wheel for this interpreter",
-                "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE"));
+                Hint.of(
+                    "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE")));
   }
 
   /// Lists a build tool's files on the index, skipping those whose listed hash contradicts the
@@ -137,9 +139,10 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
           packageLabel,
           pin.name() + " " + pin.version() + ": no file has a hash that was resolved",
           project.isEmpty()
-              ? "name the index that has it with --with-index URL"
-              : "a file is not the one that was resolved: do not use it, and tell who runs the"
-                  + " index");
+              ? Hint.of("name the index that has it with --with-index URL")
+              : Hint.of(
+                  "a file is not the one that was resolved: do not use it, and tell who runs the"
+                      + " index"));
     }
     return files;
   }

@@ -14,6 +14,7 @@ import org.asaman.engine.host.cache.FileDependentResultCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// Asks uv for the URL of its default package index, normally PyPI.
@@ -49,6 +50,7 @@ public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache fileCach
       throw UvRunner.launchError(uv, e);
     }
     throw new AsamanException(
-        new Problem.BadTool(uv.toString(), "names no default index", "pass --index-url URL"));
+        new Problem.BadTool(
+            uv.toString(), "names no default index", Hint.of("pass --index-url URL")));
   }
 }

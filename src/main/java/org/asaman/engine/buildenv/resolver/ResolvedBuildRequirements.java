@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -66,14 +67,14 @@ public record ResolvedBuildRequirements(
 
   /// Returns warnings about build tools that could not be checked against the `--exclude-newer`
   /// date.
-  public List<String> cutoffWarnings(PackageIndexClient index) {
+  public List<Message> cutoffWarnings(PackageIndexClient index) {
     return Stream.concat(missingUploadTimeWarning().stream(), findLinksWarning(index).stream())
         .toList();
   }
 
   /// Returns a warning if the package index has no upload time for some build tools. Those tools
   /// may be newer than the `exclude-newer` date.
-  public Optional<String> missingUploadTimeWarning() {
+  public Optional<Message> missingUploadTimeWarning() {
     List<String> undatedReleases =
         pins.stream()
             .filter(pin -> undatedProjects.contains(pin.name()))
@@ -87,12 +88,13 @@ public record ResolvedBuildRequirements(
                 + String.join(", ", undatedReleases)
                 + "; asaman guessed from the archives, so its build tools may be newer than "
                 + (date.reason() == ExcludeNewerCutoff.Reason.ASKED ? "--exclude-newer " : "")
-                + date.instant().toString().substring(0, 10));
+                + date.instant().toString().substring(0, 10))
+        .map(Message::of);
   }
 
   /// Returns a warning if the user passed `--exclude-newer` and some tools come from
   /// `--find-links`. uv does not filter such files by date.
-  public Optional<String> findLinksWarning(PackageIndexClient index) {
+  public Optional<Message> findLinksWarning(PackageIndexClient index) {
     return cutoff
         .filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED)
         .map(_ ->
@@ -104,6 +106,7 @@ public record ResolvedBuildRequirements(
         .filter(findLinksReleases -> !findLinksReleases.isEmpty())
         .map(findLinksReleases ->
             "--exclude-newer does not apply to build tools from --find-links: "
-                + String.join(", ", findLinksReleases));
+                + String.join(", ", findLinksReleases))
+        .map(Message::of);
   }
 }

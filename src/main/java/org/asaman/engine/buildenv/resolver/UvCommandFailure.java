@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -39,32 +40,37 @@ public record UvCommandFailure(String stderr, int exitCode) {
   private static final int MAX_LINES = 20;
 
   /// Advice to show when uv's error output matches `regex`. The first matching hint is used.
-  private record Hint(String regex, String advice) {}
+  private record HintPattern(String regex, Hint advice) {}
 
-  private static final Hint NETWORK_HINT =
-      new Hint(
+  private static final HintPattern NETWORK_HINT =
+      new HintPattern(
           "Failed to fetch|error sending request|Failed to download|network was disabled",
-          "check the network and the index, or use --find-links DIR with --no-index");
+          Hint.of("check the network and the index, or use --find-links DIR with --no-index"));
 
-  private static final List<Hint> HINTS =
+  private static final List<HintPattern> HINTS =
       List.of(
-          new Hint(
+          new HintPattern(
               "no usable wheels|Wheels are required|no wheels with a matching",
-              "a build tool has no wheel for this Python; use another --python, or a later --exclude-newer DATE"),
-          new Hint(
+              Hint.of(
+                  "a build tool has no wheel for this Python; use another --python, or a later --exclude-newer DATE")),
+          new HintPattern(
               "Hash mismatch",
-              "a file is not the one that was resolved: do not use it, and tell who runs the index"),
-          new Hint(
+              Hint.of(
+                  "a file is not the one that was resolved: do not use it, and tell who runs the index")),
+          new HintPattern(
               "40[13] |Unauthorized|Forbidden|lack of valid authentication",
-              "check the credentials of the index"),
-          new Hint(
+              Hint.of("check the credentials of the index")),
+          new HintPattern(
               "exclude-newer|there are no versions|is missing an upload date",
-              "they were not on the index at that date: choose a later one with --exclude-newer DATE"),
+              Hint.of(
+                  "they were not on the index at that date: choose a later one with --exclude-newer DATE")),
           NETWORK_HINT,
-          new Hint("certificate", "name the index's certificates in pip's setting cert"),
-          new Hint(
+          new HintPattern(
+              "certificate", Hint.of("name the index's certificates in pip's setting cert")),
+          new HintPattern(
               "not found in the package registry|not found in the provided package locations",
-              "name the index that has it with --with-index URL, or a folder with --find-links DIR"));
+              Hint.of(
+                  "name the index that has it with --with-index URL, or a folder with --find-links DIR")));
 
   /// Returns the requirement for which uv reported that no usable wheel exists, if any.
   public static Optional<Requirement> findRequirementWithoutWheel(
@@ -132,7 +138,7 @@ public record UvCommandFailure(String stderr, int exitCode) {
             .map(line -> UV_ADVICE_PATTERN.matcher(line).replaceFirst(""))
             .limit(MAX_LINES)
             .toList();
-    Optional<Hint> hint =
+    Optional<HintPattern> hint =
         HINTS.stream()
             .filter(candidate -> Pattern.compile(candidate.regex()).matcher(stderr).find())
             .findFirst();
@@ -140,7 +146,7 @@ public record UvCommandFailure(String stderr, int exitCode) {
         new Problem.UnresolvedBuildRequirements(
             subject,
             details,
-            hint.map(Hint::advice).orElse(""),
+            hint.map(HintPattern::advice).stream().toList(),
             hint.map(NETWORK_HINT::equals).orElseGet(this::isFatal)));
   }
 

@@ -5,6 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Builds the command-line options that tell uv which interpreter to resolve for.
 ///
@@ -75,6 +76,6 @@ final class UvInterpreterOptions {
   }
 
   private static AsamanException unsupportedError(PythonInterpreter interpreter, String message) {
-    return interpreter.unsuitableError(message, "name another root or another --python");
+    return interpreter.unsuitableError(message, Hint.of("name another root or another --python"));
   }
 }

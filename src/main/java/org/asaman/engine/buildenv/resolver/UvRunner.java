@@ -26,6 +26,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// Runs uv as a subprocess to resolve and install build requirements. uv's own configuration files
@@ -216,7 +217,9 @@ public record UvRunner(
       throw launchError(binary, e);
     } catch (TimeoutException e) {
       throw new AsamanException(
-          new Problem.BadTool("uv", e.getMessage() + " and was ended", "run the command again"), e);
+          new Problem.BadTool(
+              "uv", e.getMessage() + " and was ended", Hint.of("run the command again")),
+          e);
     }
   }
 
@@ -225,7 +228,7 @@ public record UvRunner(
         new Problem.BadTool(
             binary.toString(),
             "cannot be started (" + e.getMessage() + ")",
-            "reinstall uv, or remove the folder .tools of your checkout of asaman"),
+            Hint.of("reinstall uv, or remove the folder .tools of your checkout of asaman")),
         e);
   }
 

@@ -26,6 +26,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Installs build tools into a virtual environment, and lists the installed files. For most wheels,
 /// the installation is only simulated, by [WheelInstallSimulator]. Wheels that the simulator does
@@ -115,7 +116,7 @@ final class BuildToolInstaller {
         store.root(),
         "cannot create a build environment there",
         e,
-        "choose another folder with --cache-dir, or correct its permissions");
+        Hint.of("choose another folder with --cache-dir, or correct its permissions"));
   }
 
   /// Creates an empty virtual environment, like `python -m venv --without-pip`. For
@@ -163,7 +164,8 @@ final class BuildToolInstaller {
         .findFirst()
         .orElseThrow(() ->
             interpreter.unsuitableError(
-                "cannot make a virtual environment", "pass a complete CPython with --python"));
+                "cannot make a virtual environment",
+                Hint.of("pass a complete CPython with --python")));
   }
 
   private void installWheels(String packageLabel, List<BuildToolWheel> wheels, Path folder)

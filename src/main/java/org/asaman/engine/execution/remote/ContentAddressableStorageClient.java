@@ -31,6 +31,7 @@ import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// A client for a server's content-addressable storage (CAS). Transfers small blobs in batches and
 /// streams large ones.
@@ -82,7 +83,7 @@ record ContentAddressableStorageClient(
       if (capabilities.maxBlobBytes() > 0 && size > capabilities.maxBlobBytes()) {
         throw connection.retrier.serverError(
             "takes no content of " + size + " bytes, only up to " + capabilities.maxBlobBytes(),
-            "ask who runs it");
+            Hint.of("ask who runs it"));
       }
     }
     transferAll(blobs, UploadableBlob::digest, byteStreamClient()::upload, this::uploadBatch);
@@ -269,6 +270,7 @@ record ContentAddressableStorageClient(
   }
 
   static AsamanException cacheReadError(IOException e) {
-    return AsamanException.badFile("the cache", "cannot be read", e, "run the command again");
+    return AsamanException.badFile(
+        "the cache", "cannot be read", e, Hint.of("run the command again"));
   }
 }

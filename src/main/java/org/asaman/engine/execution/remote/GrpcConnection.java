@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -78,7 +79,7 @@ final class GrpcConnection implements AutoCloseable {
           new Problem.RemoteFailed(
               options.toString(),
               "its certificates cannot be used (" + reason.lines().findFirst().orElse("") + ")",
-              "name PEM files with --remote-ca, --remote-cert and --remote-key"),
+              Hint.of("name PEM files with --remote-ca, --remote-cert and --remote-key")),
           e);
     }
   }

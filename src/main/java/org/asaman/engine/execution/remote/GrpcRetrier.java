@@ -11,6 +11,7 @@ import javax.net.ssl.SSLException;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// Retries gRPC calls after transient errors. Turns permanent failures into one-line error
@@ -138,42 +139,48 @@ final class GrpcRetrier {
           isTlsError(e)
               ? serverError(
                   "no trusted connection" + reason,
-                  "name the authority of its certificate with --remote-ca, and your own with"
-                      + " --remote-cert and --remote-key if it asks for one",
-                  e)
+                  e,
+                  Hint.of(
+                      "name the authority of its certificate with --remote-ca, and your own with"
+                          + " --remote-cert and --remote-key if it asks for one"))
               : serverError(
-                  "does not answer" + reason, "is it running, and is grpc or grpcs right?", e);
+                  "does not answer" + reason,
+                  e,
+                  Hint.of("is it running, and is grpc or grpcs right?"));
       case DEADLINE_EXCEEDED ->
           serverError(
               "gave no answer in time when asked for " + callDescription,
-              "run the command again",
-              e);
+              e,
+              Hint.of("run the command again"));
       case UNAUTHENTICATED ->
           serverError(
               "does not accept the credentials" + reason,
-              "renew them: --remote-header, or --remote-cert and --remote-key",
-              e);
+              e,
+              Hint.of("renew them: --remote-header, or --remote-cert and --remote-key"));
       case PERMISSION_DENIED ->
-          serverError("does not allow this: " + callDescription + reason, "ask who runs it", e);
+          serverError(
+              "does not allow this: " + callDescription + reason, e, Hint.of("ask who runs it"));
       case RESOURCE_EXHAUSTED ->
           serverError(
               "has no room for more: " + callDescription + reason,
-              "try later, or ask who runs it",
-              e);
+              e,
+              Hint.of("try later, or ask who runs it"));
       case UNIMPLEMENTED ->
-          serverError("does not offer " + callDescription + reason, "name another server", e);
+          serverError(
+              "does not offer " + callDescription + reason, e, Hint.of("name another server"));
       case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED ->
-          serverError("failed when asked for " + callDescription + reason, "ask who runs it", e);
-      default -> serverError("refuses " + callDescription + reason, "", e);
+          serverError(
+              "failed when asked for " + callDescription + reason, e, Hint.of("ask who runs it"));
+      default -> serverError("refuses " + callDescription + reason, e);
     };
   }
 
-  AsamanException serverError(String message, String hint, Throwable cause) {
-    return new AsamanException(new Problem.RemoteFailed(serverName, message, hint), cause);
+  AsamanException serverError(String message, Throwable cause, Hint... hints) {
+    return new AsamanException(new Problem.RemoteFailed(serverName, message, hints), cause);
   }
 
-  AsamanException serverError(String message, String hint) {
-    return new AsamanException(new Problem.RemoteFailed(serverName, message, hint));
+  AsamanException serverError(String message, Hint... hints) {
+    return new AsamanException(new Problem.RemoteFailed(serverName, message, hints));
   }
 
   /// Returns a printable message for a gRPC error. If the description is empty or just "io

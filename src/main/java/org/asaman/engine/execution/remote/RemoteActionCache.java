@@ -18,6 +18,7 @@ import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Reads and writes the build results cached on a remote server.
@@ -27,7 +28,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 public final class RemoteActionCache {
   private final RemoteServerSession server;
   private final boolean failOnError;
-  private final Consumer<String> warnings;
+  private final Consumer<Message> warnings;
   private final AtomicBoolean disabled = new AtomicBoolean();
   private final AtomicBoolean readOnly;
 
@@ -36,7 +37,7 @@ public final class RemoteActionCache {
   /// Creates a client for the server's cache of build results.
   ///
   /// @param failOnError true to throw if the server fails during a lookup; false to only warn
-  RemoteActionCache(RemoteServerSession server, boolean failOnError, Consumer<String> warnings) {
+  RemoteActionCache(RemoteServerSession server, boolean failOnError, Consumer<Message> warnings) {
     this.server = server;
     this.failOnError = failOnError;
     this.warnings = warnings;
@@ -74,7 +75,8 @@ public final class RemoteActionCache {
       }
       if (disabled.compareAndSet(false, true)) {
         warnings.accept(
-            "building without shared results: " + ProblemFormatter.oneLine(e.problem()));
+            Message.of("building without shared results")
+                .withCause(ProblemFormatter.message(e.problem())));
       }
       return Optional.empty();
     }
@@ -129,7 +131,8 @@ public final class RemoteActionCache {
       var _ = server.retrier.execute("taking a result", () -> stub().updateActionResult(request));
     } catch (AsamanException e) {
       if (readOnly.compareAndSet(false, true) && !disabled.get()) {
-        warnings.accept("results are not shared: " + ProblemFormatter.oneLine(e.problem()));
+        warnings.accept(
+            Message.of("results are not shared").withCause(ProblemFormatter.message(e.problem())));
       }
     }
   }

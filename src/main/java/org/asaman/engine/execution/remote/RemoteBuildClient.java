@@ -12,13 +12,14 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
+import org.asaman.formats.problem.Message;
 
 /// A client for a server that implements Bazel's Remote Execution API. The server either runs
 /// builds on its workers or only caches their results.
 public final class RemoteBuildClient implements AutoCloseable {
   private final RemoteServerSession server;
   private final Usage usage;
-  private final Consumer<String> warnings;
+  private final Consumer<Message> warnings;
   private final RemoteActionCache actionCache;
   private final ComputeOnceMap<WorkerRequirements, ProbedWorkers> probedWorkers =
       new ComputeOnceMap<>();
@@ -47,7 +48,7 @@ public final class RemoteBuildClient implements AutoCloseable {
   /// @param toolchain the compilers installed on these workers
   private record ProbedWorkers(BuildActionExecutor executor, SystemToolchain toolchain) {}
 
-  RemoteBuildClient(RemoteServerSession server, Usage usage, Consumer<String> warnings) {
+  RemoteBuildClient(RemoteServerSession server, Usage usage, Consumer<Message> warnings) {
     this.server = server;
     this.usage = usage;
     this.warnings = warnings;
@@ -60,7 +61,7 @@ public final class RemoteBuildClient implements AutoCloseable {
       Usage usage,
       String clientNameAndVersion,
       DiskCacheStore store,
-      Consumer<String> warnings)
+      Consumer<Message> warnings)
       throws InterruptedException {
     GrpcConnection connection =
         new GrpcConnection(options, clientNameAndVersion, RetryPolicy.DEFAULT);

@@ -11,6 +11,7 @@ import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
 
 /// Validates the untrusted build results from a remote server, and downloads their files.
 ///
@@ -119,6 +120,6 @@ record RemoteBuildResultDownloader(
   }
 
   private RuntimeException invalidResponse(String description) {
-    return retrier.serverError("answers with " + description, "do not use this server");
+    return retrier.serverError("answers with " + description, Hint.of("do not use this server"));
   }
 }

@@ -3,6 +3,7 @@ package org.asaman.engine.execution.remote;
 import build.bazel.remote.execution.v2.CapabilitiesGrpc;
 import build.bazel.remote.execution.v2.Reapi;
 import build.bazel.semver.SemVer;
+import org.asaman.formats.problem.Hint;
 
 /// The limits and features that a Remote Execution API server reports in `GetCapabilities`.
 ///
@@ -37,20 +38,20 @@ record RemoteServerCapabilities(
             () -> connection.stub(CapabilitiesGrpc::newBlockingStub, 0).getCapabilities(request));
     Reapi.CacheCapabilities cache = capabilities.getCacheCapabilities();
     if (!supportsVersion2(capabilities)) {
-      throw retrier.serverError("does not support version 2 of the Remote Execution API", "");
+      throw retrier.serverError("does not support version 2 of the Remote Execution API");
     }
     if (!cache.getDigestFunctionsList().contains(Reapi.DigestFunction.Value.SHA256)) {
-      throw retrier.serverError("does not support SHA-256", "name another server");
+      throw retrier.serverError("does not support SHA-256", Hint.of("name another server"));
     }
     Reapi.ExecutionCapabilities execution = capabilities.getExecutionCapabilities();
     if (requireExecution && !execution.getExecEnabled()) {
       throw retrier.serverError(
-          "cannot build, it only shares results", "use it with --remote-cache instead");
+          "cannot build, it only shares results", Hint.of("use it with --remote-cache instead"));
     }
     if (requireExecution
         && execution.getDigestFunction() != Reapi.DigestFunction.Value.SHA256
         && !execution.getDigestFunctionsList().contains(Reapi.DigestFunction.Value.SHA256)) {
-      throw retrier.serverError("cannot build with SHA-256", "name another server");
+      throw retrier.serverError("cannot build with SHA-256", Hint.of("name another server"));
     }
     long serverBatchLimit = cache.getMaxBatchTotalSizeBytes();
     return new RemoteServerCapabilities(

@@ -20,6 +20,8 @@ import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.resource.ClasspathResources;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -30,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// @param executor must bypass the server's cache, so that the script runs every time
 record RemoteWorkerProbe(
-    RemoteServerSession server, BuildActionExecutor executor, Consumer<String> warnings) {
+    RemoteServerSession server, BuildActionExecutor executor, Consumer<Message> warnings) {
   private static final String WORK_FOLDER = "tmp/asaman-workers";
   private static final String OUTPUT_FOLDER = "out";
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -65,7 +67,7 @@ record RemoteWorkerProbe(
       String printablePath = server.retrier.sanitize(workingDirectory);
       throw server.retrier.serverError(
           "its workers show the files of a build in " + printablePath + ", not at the root",
-          "use a server whose workers give each build its own file system");
+          Hint.of("use a server whose workers give each build its own file system"));
     }
     for (var file : hashesByPath.entrySet()) {
       if (!report.path("files").path(file.getKey()).asString("").equals(file.getValue())) {
@@ -74,9 +76,10 @@ record RemoteWorkerProbe(
     }
     if (report.path("network").asBoolean(false)) {
       warnings.accept(
-          "the workers of "
-              + server.connection.options
-              + " have a network: what a build loads from it is in no record");
+          Message.of(
+              "the workers of "
+                  + server.connection.options
+                  + " have a network: what a build loads from it is in no record"));
     }
     Map<List<String>, String> outputsByCommand = new LinkedHashMap<>();
     for (int i = 0; i < SystemToolchain.PROBE_COMMANDS.size(); i++) {
@@ -155,7 +158,7 @@ record RemoteWorkerProbe(
 
   private AsamanException invalidReportError() {
     return server.retrier.serverError(
-        "its workers do not tell what they are", "name another server");
+        "its workers do not tell what they are", Hint.of("name another server"));
   }
 
   private static String sha256(Path file) {
@@ -173,8 +176,10 @@ record RemoteWorkerProbe(
     return server.retrier.serverError(
         "its workers " + description,
         requirements.rootfs().isPresent()
-            ? "they have to support chrootRootDigest, or name with --remote-property"
-                + " container-image=IMAGE one that holds what --root does"
-            : "name with --python one that they have too, or give them a root with --root");
+            ? Hint.of(
+                "they have to support chrootRootDigest, or name with --remote-property"
+                    + " container-image=IMAGE one that holds what --root does")
+            : Hint.of(
+                "name with --python one that they have too, or give them a root with --root"));
   }
 }

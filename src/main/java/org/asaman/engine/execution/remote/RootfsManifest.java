@@ -14,6 +14,7 @@ import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// An index of the regular files in a root file system, used to upload it to a server.
@@ -60,6 +61,6 @@ record RootfsManifest(
 
   private static AsamanException invalidRootfs(RootfsDirectory rootfs, String message) {
     return AsamanException.badFile(
-        rootfs.folder(), message, "remove it and run the same command again");
+        rootfs.folder(), message, Hint.of("remove it and run the same command again"));
   }
 }

@@ -18,6 +18,7 @@ import org.asaman.engine.index.registry.OciRegistryClient;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Copies each root file system given with `--root` into the cache, as `roots/DIGEST`. The digest
 /// is the same whether the files come from a folder or a tar archive.
@@ -52,7 +53,10 @@ public record RootfsCache(DiskCacheStore store) {
     throw AsamanException.badFile(
         location,
         "not found",
-        "name a folder, a tar or " + OciRegistryClient.SCHEME + "HOST/NAME@sha256:… with --root");
+        Hint.of(
+            "name a folder, a tar or "
+                + OciRegistryClient.SCHEME
+                + "HOST/NAME@sha256:… with --root"));
   }
 
   private RootfsDirectory openRegistryImage(OciRegistryClient registry) throws IOException {
@@ -121,7 +125,8 @@ public record RootfsCache(DiskCacheStore store) {
     }
     RootfsDirectory copy = copyIntoCache(path);
     if (!copy.digest().equals(digest)) {
-      throw AsamanException.badFile(path, "was changed while it was read", "run the command again");
+      throw AsamanException.badFile(
+          path, "was changed while it was read", Hint.of("run the command again"));
     }
     return copy;
   }
@@ -180,6 +185,6 @@ public record RootfsCache(DiskCacheStore store) {
   }
 
   private static AsamanException invalidRootfs(String location, IOException e) {
-    return AsamanException.badFile(location, "cannot be used as a root", e, "");
+    return AsamanException.badFile(location, "cannot be used as a root", e);
   }
 }

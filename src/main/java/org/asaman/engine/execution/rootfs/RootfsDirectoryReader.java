@@ -17,6 +17,7 @@ import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.archive.RootfsEntryValidator;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 
 /// Walks a root file system folder, and passes each file, folder and symlink to a
 /// [RootfsMerkleTreeBuilder]. Does not follow symlinks.
@@ -96,7 +97,7 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
     String text = name.toString();
     if (!decodesLosslessly(name, text)) {
       throw AsamanException.badFile(
-          file, "has a name or target that is not UTF-8", "rename or remove it");
+          file, "has a name or target that is not UTF-8", Hint.of("rename or remove it"));
     }
     return text;
   }
@@ -110,6 +111,6 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
         file,
         "cannot be read as part of a root",
         e,
-        "let its owner make a tar of the root, and pass that with --root");
+        Hint.of("let its owner make a tar of the root, and pass that with --root"));
   }
 }

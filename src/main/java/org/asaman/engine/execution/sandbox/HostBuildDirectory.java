@@ -41,6 +41,7 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.DirectoryLister;
 
@@ -67,7 +68,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
 
   private static final String RANDOM_PATH_PREFIX = "/tmp/asaman-box-";
 
-  private static final String MOUNT_HINT = "mount it writable, with the option exec";
+  private static final Hint MOUNT_HINT = Hint.of("mount it writable, with the option exec");
 
   /// One semaphore per build directory. File locks only exclude other processes, so builds in this
   /// process wait for each other here.
@@ -351,7 +352,7 @@ record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore
       throw AsamanException.badFile(
           parent,
           "is another user's or open to others (owner " + attributes.owner().getName() + ")",
-          "build in a sandbox: leave out --sandbox none");
+          Hint.of("build in a sandbox: leave out --sandbox none"));
     }
   }
 }

@@ -76,7 +76,7 @@ record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
           spec.settings(),
           scratch);
     } catch (IOException e) {
-      throw AsamanException.badFile(scratch, "cannot be written", e, "");
+      throw AsamanException.badFile(scratch, "cannot be written", e);
     }
   }
 

@@ -95,7 +95,6 @@ record LandlockSandbox(
     for (String script : SUPERVISOR_SCRIPTS) {
       ExceptionTranslator.write(
           scriptDirectory,
-          "",
           () ->
               Files.writeString(
                   scriptDirectory.resolve(script),
@@ -139,7 +138,7 @@ record LandlockSandbox(
           spec.settings(),
           scratch);
     } catch (IOException e) {
-      throw AsamanException.badFile(scratch, "cannot be written", e, "");
+      throw AsamanException.badFile(scratch, "cannot be written", e);
     }
   }
 

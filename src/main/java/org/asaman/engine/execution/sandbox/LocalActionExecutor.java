@@ -202,7 +202,7 @@ public final class LocalActionExecutor implements BuildActionExecutor {
           observer,
           () -> Optional.of(outputReader.awaitOutputs()));
     } catch (IOException e) {
-      throw AsamanException.badFile(scratch, "the build cannot be run", e, "");
+      throw AsamanException.badFile(scratch, "the build cannot be run", e);
     } finally {
       store.deleteTempFolder(scratch);
     }

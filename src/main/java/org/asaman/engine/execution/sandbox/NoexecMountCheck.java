@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// Rejects a file system that is mounted `noexec`, because build tools with native code cannot run
@@ -17,7 +18,8 @@ final class NoexecMountCheck {
   ///
   /// @param folder a private directory on the file system to check
   /// @param displayName names the location in the error message
-  static void requireExecAllowed(Path folder, String displayName, String hint) throws IOException {
+  static void requireExecAllowed(Path folder, String displayName, Hint... hints)
+      throws IOException {
     if (OperatingSystem.isWindows()) {
       return;
     }
@@ -28,7 +30,7 @@ final class NoexecMountCheck {
     if (!isExecutable) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              displayName + " is mounted noexec, so build tools cannot run there", hint));
+              displayName + " is mounted noexec, so build tools cannot run there", hints));
     }
   }
 }

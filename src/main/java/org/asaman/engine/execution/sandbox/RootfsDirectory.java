@@ -67,7 +67,7 @@ public record RootfsDirectory(Path folder, Digest digest) {
     if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       try {
         if (Files.size(file) > MAX_ENVIRONMENT_BYTES) {
-          throw AsamanException.badFile(file, "is longer than variables can be", "");
+          throw AsamanException.badFile(file, "is longer than variables can be");
         }
         Files.readString(file)
             .lines()

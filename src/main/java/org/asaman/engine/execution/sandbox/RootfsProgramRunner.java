@@ -30,6 +30,8 @@ import org.asaman.engine.host.process.ProgramRunner.Mount;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Runs programs inside a separate root file system (rootfs), such as a container image. Each
@@ -41,7 +43,7 @@ public record RootfsProgramRunner(
   /// the command and return its output files.
   private static final List<String> REQUIRED_PROGRAMS = List.of("sh", "env", "tar", "cp");
 
-  private static final String BROKEN_ROOTFS_HINT = "check that coreutils and tar work in it";
+  private static final Hint BROKEN_ROOTFS_HINT = Hint.of("check that coreutils and tar work in it");
 
   /// Host files that are shared with a sandboxed program appear below this directory.
   private static final String SHARED_PATH_PREFIX = "/tmp/shown/";
@@ -80,7 +82,7 @@ public record RootfsProgramRunner(
       String displayName,
       SandboxKind kind,
       Map<String, String> environment) {
-    requirePrograms(rootfs, displayName, "install coreutils and tar in it");
+    requirePrograms(rootfs, displayName, Hint.of("install coreutils and tar in it"));
     SandboxSelector selector =
         SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     try {
@@ -91,20 +93,23 @@ public record RootfsProgramRunner(
         throw AsamanException.badFile(
             displayName,
             "is for a different processor",
-            "pass an image for this machine with --root");
+            Hint.of("pass an image for this machine with --root"));
       }
-      throw e.problem() instanceof Problem.SandboxUnavailable(String message, _, _)
+      throw e.problem() instanceof Problem.SandboxUnavailable(Message message, _)
           ? new AsamanException(
-              new Problem.SandboxUnavailable(displayName + ": " + message, BROKEN_ROOTFS_HINT), e)
+              new Problem.SandboxUnavailable(
+                  message.at(displayName).withoutHints().withHints(BROKEN_ROOTFS_HINT),
+                  /* optional= */ false),
+              e)
           : e;
     }
   }
 
-  private static void requirePrograms(RootfsDirectory rootfs, String displayName, String hint) {
+  private static void requirePrograms(RootfsDirectory rootfs, String displayName, Hint... hints) {
     for (String program : REQUIRED_PROGRAMS) {
       if (rootfs.findProgram(program).isEmpty()) {
         throw AsamanException.badFile(
-            displayName, "has no program " + program + ", which every build needs", hint);
+            displayName, "has no program " + program + ", which every build needs", hints);
       }
     }
   }
@@ -116,7 +121,7 @@ public record RootfsProgramRunner(
       RootfsDirectory rootfs,
       SandboxKind kind,
       Map<String, String> environment) {
-    requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
+    requirePrograms(rootfs, "the hermetic lock", Hint.of("renew it with asaman lock --upgrade"));
     SandboxSelector selector =
         SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     return new RootfsProgramRunner(
@@ -139,7 +144,7 @@ public record RootfsProgramRunner(
     try {
       return SandboxSystemMounts.forRootfs(folder.resolve("etc"), rootfs);
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot prepare the sandbox", e, "");
+      throw AsamanException.badFile(folder, "cannot prepare the sandbox", e);
     }
   }
 

@@ -19,6 +19,8 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Finds the most secure sandbox that works on this machine, by launching each candidate in turn.
@@ -31,7 +33,7 @@ record SandboxSelector(
     boolean isSystemTrusted,
     SandboxLimits limits,
     Map<String, String> environment) {
-  private static final String INSTALL_HINT = "install bubblewrap 0.7 or later";
+  private static final Hint INSTALL_HINT = Hint.of("install bubblewrap 0.7 or later");
 
   /// Matches bubblewrap versions before 0.7, which cannot limit the size of a tmpfs.
   private static final Pattern OUTDATED_BWRAP_PATTERN =
@@ -55,7 +57,7 @@ record SandboxSelector(
       throw new AsamanException(
           new Problem.SandboxUnavailable(
               "there is no sandbox on " + OperatingSystem.current(),
-              "pass --sandbox none to build without protection, or build on Linux"));
+              Hint.of("pass --sandbox none to build without protection, or build on Linux")));
     }
     List<Sandbox> candidates =
         kind.candidates(environment, limits, store.createTempFolder("sandbox")).stream()
@@ -65,7 +67,8 @@ record SandboxSelector(
     if (candidates.isEmpty() && !isSystemTrusted) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              "--root works only with bubblewrap", INSTALL_HINT + ", and leave out --sandbox"));
+              "--root works only with bubblewrap",
+              Hint.of(INSTALL_HINT.oneLine() + ", and leave out --sandbox")));
     }
     Set<String> failures = new LinkedHashSet<>();
     for (Sandbox candidate : candidates) {
@@ -83,14 +86,15 @@ record SandboxSelector(
       throw new AsamanException(
           kind == SandboxKind.LANDLOCK
               ? new Problem.SandboxUnavailable(
-                  "python3 is not on PATH", "install it", isSystemTrusted)
+                  Message.of("python3 is not on PATH", Hint.of("install it")), isSystemTrusted)
               : new Problem.SandboxUnavailable(
-                  "bubblewrap (bwrap) is not on PATH", INSTALL_HINT, isSystemTrusted));
+                  Message.of("bubblewrap (bwrap) is not on PATH", INSTALL_HINT), isSystemTrusted));
     }
     if (failures.equals(Set.of(MISSING_CAP_KILL_MESSAGE))) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              MISSING_CAP_KILL_MESSAGE, "add that capability, or build as an ordinary user"));
+              MISSING_CAP_KILL_MESSAGE,
+              Hint.of("add that capability, or build as an ordinary user")));
     }
     Optional<String> outdatedVersion =
         candidates.getLast() instanceof BubblewrapSandbox bubblewrap
@@ -100,12 +104,15 @@ record SandboxSelector(
       throw new AsamanException(
           new Problem.SandboxUnavailable(
               outdatedVersion.get() + " is too old",
-              INSTALL_HINT + (isSystemTrusted ? ", or leave out --sandbox" : ": --root needs it")));
+              Hint.of(
+                  INSTALL_HINT.oneLine()
+                      + (isSystemTrusted ? ", or leave out --sandbox" : ": --root needs it"))));
     }
     throw new AsamanException(
         new Problem.SandboxUnavailable(
-            "no sandbox works here (" + String.join("; ", failures) + ")",
-            new SandboxSetupAdvisor(Path.of("/"), environment).suggestFix(),
+            Message.of(
+                "no sandbox works here (" + String.join("; ", failures) + ")",
+                new SandboxSetupAdvisor(Path.of("/"), environment).suggestFix()),
             isSystemTrusted));
   }
 
@@ -149,7 +156,7 @@ record SandboxSelector(
       if (buildDirectory == null
           && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
         NoexecMountCheck.requireExecAllowed(
-            scratch.path(), "the cache", "choose another folder with --cache-dir");
+            scratch.path(), "the cache", Hint.of("choose another folder with --cache-dir"));
       }
       if (result.exitCode() == 0) {
         return Optional.empty();

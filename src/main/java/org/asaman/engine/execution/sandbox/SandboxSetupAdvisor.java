@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 
 /// Diagnoses why sandboxes do not work on this machine, and suggests a fix.
 ///
@@ -25,9 +26,9 @@ record SandboxSetupAdvisor(Path fileSystemRoot, Map<String, String> environment)
   private static final List<String> REQUIRED_PROGRAMS =
       List.of("setsid", "setpriv", "prlimit", "unshare", "tar");
 
-  String suggestFix() {
+  Hint suggestFix() {
     if (!REQUIRED_PROGRAMS.stream().allMatch(this::isInstalled)) {
-      return "install util-linux and tar";
+      return Hint.of("install util-linux and tar");
     }
     String assignments =
         USER_NAMESPACE_SYSCTLS.stream()
@@ -35,11 +36,14 @@ record SandboxSetupAdvisor(Path fileSystemRoot, Map<String, String> environment)
             .map(sysctl -> sysctl.name() + "=" + sysctl.suggestedValue())
             .collect(Collectors.joining(" "));
     if (assignments.isEmpty()) {
-      return containerHint()
-          .orElse("allow user namespaces for ordinary users, and install bubblewrap 0.7 or later");
+      return Hint.of(
+          containerHint()
+              .orElse(
+                  "allow user namespaces for ordinary users, and install bubblewrap 0.7 or later"));
     }
     String sysctlHint = "run sudo sysctl -w " + assignments;
-    return containerHint().map(hint -> sysctlHint + " on the host and " + hint).orElse(sysctlHint);
+    return Hint.of(
+        containerHint().map(hint -> sysctlHint + " on the host and " + hint).orElse(sysctlHint));
   }
 
   private Optional<String> containerHint() {

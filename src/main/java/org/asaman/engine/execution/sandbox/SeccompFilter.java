@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// A seccomp filter that blocks the system calls that namespaces do not isolate.
@@ -49,7 +50,7 @@ final class SeccompFilter {
         default ->
             throw new AsamanException(
                 Problem.SandboxUnavailable.optional(
-                    "there is no sandbox for processors of the kind " + architecture, ""));
+                    "there is no sandbox for processors of the kind " + architecture));
       };
     }
 
@@ -142,7 +143,7 @@ final class SeccompFilter {
       throw new AsamanException(
           Problem.SandboxUnavailable.optional(
               "the kernel does not support seccomp, which the sandbox needs",
-              "install bubblewrap"));
+              Hint.of("install bubblewrap")));
     }
     isInstalled = true;
   }

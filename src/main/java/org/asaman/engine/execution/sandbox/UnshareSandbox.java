@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
-import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.problem.ShellQuoter;
 
 /// A sandbox that uses `unshare` and `mount` from util-linux, which every Linux system has.
 ///
@@ -195,6 +195,6 @@ record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean t
   }
 
   static String quote(String argument) {
-    return ShellTokenizer.singleQuote(argument);
+    return ShellQuoter.singleQuote(argument);
   }
 }

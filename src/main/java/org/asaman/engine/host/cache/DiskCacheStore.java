@@ -26,6 +26,7 @@ import org.asaman.engine.host.files.WindowsFileOperationRetrier;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 
 /// The on-disk cache: content-addressed storage and an action cache in one folder.
 ///
@@ -45,8 +46,8 @@ public final class DiskCacheStore implements AutoCloseable {
 
   private static final int SHA256_BYTES = 32;
 
-  private static final String IO_ERROR_HINT =
-      "choose a new folder with --cache-dir, or correct its permissions";
+  private static final Hint IO_ERROR_HINT =
+      Hint.of("choose a new folder with --cache-dir, or correct its permissions");
 
   private final Path root;
   private final Optional<Path> unsafeAncestor;
@@ -187,7 +188,7 @@ public final class DiskCacheStore implements AutoCloseable {
   public Digest putFile(Path file) {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
         && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-      throw AsamanException.badFile(file, "is not a regular file", "name a file");
+      throw AsamanException.badFile(file, "is not a regular file", Hint.of("name a file"));
     }
     try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
       byte[] prefix = in.readNBytes(MAX_BUFFERED_FILE_BYTES + 1);
@@ -276,7 +277,7 @@ public final class DiskCacheStore implements AutoCloseable {
   /// Returns the exception to throw after the caller has deleted a corrupt cache file.
   public static AsamanException corruptionError(Path file) {
     return AsamanException.badFile(
-        file, "was changed in the cache and is removed", "run the same command again");
+        file, "was changed in the cache and is removed", Hint.of("run the same command again"));
   }
 
   public byte[] read(Digest digest) {

@@ -14,6 +14,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// A cache directory that has passed two safety checks.
 ///
@@ -49,7 +50,7 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   /// Validates an existing cache directory, or initializes a missing or empty one. Throws for any
   /// other folder.
   static ValidatedCacheDirectory open(Path requestedPath) throws IOException {
-    String hint = "choose a new folder with --cache-dir or XDG_CACHE_HOME";
+    Hint hint = Hint.of("choose a new folder with --cache-dir or XDG_CACHE_HOME");
     require(
         !Files.isSymbolicLink(requestedPath) || UnixFileOwnership.hasTrustedOwner(requestedPath),
         requestedPath,
@@ -83,7 +84,7 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
         !UnixFileOwnership.isWritableByOthers(root),
         requestedPath,
         "other users can write to it",
-        "if you trust them, run chmod go-w " + root + "; else " + hint);
+        Hint.of("if you trust them, run chmod go-w " + root + "; else " + hint.oneLine()));
     FilePermissions.set(root, FilePermissions.OWNER_ONLY);
     for (String section : SECTIONS) {
       Path folder = FilePermissions.createPrivateFolders(root.resolve(section));
@@ -142,10 +143,10 @@ record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
     return Optional.empty();
   }
 
-  private static void require(boolean condition, Path requestedPath, String reason, String hint) {
+  private static void require(boolean condition, Path requestedPath, String reason, Hint... hints) {
     if (!condition) {
       throw AsamanException.badFile(
-          requestedPath, "cannot be used as the cache (" + reason + ")", hint);
+          requestedPath, "cannot be used as the cache (" + reason + ")", hints);
     }
   }
 }

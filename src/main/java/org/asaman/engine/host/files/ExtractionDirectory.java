@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// A directory into which untrusted files are extracted.
 ///
@@ -20,7 +21,9 @@ public record ExtractionDirectory(Path path) {
     OperatingSystem system = OperatingSystem.current();
     if (!Stream.of(path.split("/")).allMatch(system::isValidFileName)) {
       throw AsamanException.badFile(
-          path, "cannot be the name of a file on " + system, "build this package on Linux");
+          path,
+          "cannot be the name of a file on " + system,
+          Hint.of("build this package on Linux"));
     }
   }
 

@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Lets only one asaman process at a time work in a folder. The lock file is inside that folder, so
 /// the lock also works between processes with different `--cache-dir` settings. The file is deleted
@@ -60,7 +61,7 @@ public final class FolderLock implements AutoCloseable {
         }
       } catch (IOException e) {
         throw AsamanException.badFile(
-            lockFile, "cannot be locked", e, "delete it if no other asaman runs here");
+            lockFile, "cannot be locked", e, Hint.of("delete it if no other asaman runs here"));
       } finally {
         IOUtils.closeQuietly(channel);
       }

@@ -13,6 +13,7 @@ import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.jspecify.annotations.Nullable;
 
 /// Checks file owners and write permissions, to guard against other users of a shared machine. On a
@@ -78,7 +79,7 @@ public final class UnixFileOwnership {
         throw AsamanException.badFile(
             file,
             "other users can write to it and to its folder",
-            "if you trust it, run chmod go-w " + file);
+            Hint.of("if you trust it, run chmod go-w " + file));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
@@ -96,7 +97,7 @@ public final class UnixFileOwnership {
               + owner(path).getName()
               + ", not to you or the owner of "
               + userPath,
-          "copy what you trust into a folder of your own");
+          Hint.of("copy what you trust into a folder of your own"));
     }
   }
 

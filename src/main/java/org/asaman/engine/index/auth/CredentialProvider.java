@@ -14,6 +14,7 @@ import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.PackageIndexSelector;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 
 /// Chooses the credentials for each HTTP request.
@@ -86,7 +87,8 @@ public final class CredentialProvider {
         NetworkErrorClassifier.requestError(
             url,
             message,
-            "check the credentials: in your installer's settings, uv auth login, the netrc file or keyring"));
+            Hint.of(
+                "check the credentials: in your installer's settings, uv auth login, the netrc file or keyring")));
   }
 
   private Optional<String> findAuthorization(URI url, URI originalUrl) {

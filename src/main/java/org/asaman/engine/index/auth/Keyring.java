@@ -20,6 +20,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 
@@ -109,7 +110,7 @@ public final class Keyring {
               new Problem.BadTool(
                   program.toString(),
                   "gave no answer",
-                  "repair it, or set PIP_KEYRING_PROVIDER=disabled"),
+                  Hint.of("repair it, or set PIP_KEYRING_PROVIDER=disabled")),
               e));
     }
   }

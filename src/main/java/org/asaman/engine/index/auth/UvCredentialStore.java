@@ -12,6 +12,7 @@ import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -55,7 +56,9 @@ public final class UvCredentialStore {
       // Discard the parser's error message, because it may quote a password.
       throw new MachineSetupException(
           AsamanException.badFile(
-              file, "cannot be read as uv's logins", "remove it, and run uv auth login again"));
+              file,
+              "cannot be read as uv's logins",
+              Hint.of("remove it, and run uv auth login again")));
     }
   }
 

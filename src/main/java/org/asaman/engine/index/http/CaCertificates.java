@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Chooses the CA certificates for verifying HTTPS servers. The first available source wins: pip's
 /// `cert` setting, a variable such as `SSL_CERT_FILE`, the operating system, or the bundle shipped
@@ -95,7 +96,7 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         Path path = fileSystem.getPath(value);
         if (!Files.isReadable(path)) {
           throw AsamanException.badFile(
-              value, "cannot be read", variable + " must name a file of certificates");
+              value, "cannot be read", Hint.of(variable + " must name a file of certificates"));
         }
         return Optional.of(path);
       }

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 
@@ -36,7 +37,7 @@ public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, Strin
       throw new AsamanException(
           new Problem.Usage(
               "proxy: " + e.getMessage(),
-              "correct pip's proxy setting or HTTPS_PROXY / HTTP_PROXY"),
+              Hint.of("correct pip's proxy setting or HTTPS_PROXY / HTTP_PROXY")),
           e);
     }
   }
@@ -57,7 +58,7 @@ public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, Strin
   public static MachineSetupException authenticationError(URI url) {
     return new MachineSetupException(
         NetworkErrorClassifier.requestError(
-            url, "the proxy refuses the request (status 407)", "check its credentials"));
+            url, "the proxy refuses the request (status 407)", Hint.of("check its credentials")));
   }
 
   public static String basicAuthHeader(String userAndPassword) {

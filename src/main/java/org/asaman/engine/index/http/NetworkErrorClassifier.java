@@ -16,6 +16,7 @@ import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// Classifies network errors as transient or permanent, and describes them for the user.
@@ -57,10 +58,10 @@ public final class NetworkErrorClassifier {
     };
   }
 
-  public static String hint(IOException error) {
+  public static Hint hint(IOException error) {
     return error instanceof SSLException && !isTransient(error)
-        ? "name the authority's certificate with pip's 'cert' or SSL_CERT_FILE"
-        : "check the network and pip's configuration (index-url, proxy)";
+        ? Hint.of("name the authority's certificate with pip's 'cert' or SSL_CERT_FILE")
+        : Hint.of("check the network and pip's configuration (index-url, proxy)");
   }
 
   private static boolean hasCause(Throwable error, Class<? extends Throwable> type) {
@@ -69,7 +70,7 @@ public final class NetworkErrorClassifier {
         .anyMatch(type::isInstance);
   }
 
-  public static AsamanException requestError(URI url, String message, String hint) {
-    return new AsamanException(new Problem.IndexFailed(Urls.redact(url), message, hint));
+  public static AsamanException requestError(URI url, String message, Hint... hints) {
+    return new AsamanException(new Problem.IndexFailed(Urls.redact(url), message, hints));
   }
 }

@@ -27,6 +27,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.DirectoryLister;
 
 /// Reads and writes certificates, and reads private keys, in the PEM format that pip and OpenSSL
@@ -81,7 +82,7 @@ final class PemCertificates {
       }
       return Files.write(file, lines);
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "");
+      throw AsamanException.badFile(file, "cannot be written", e);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a certificate that was read can be written", e);
     }
@@ -115,10 +116,12 @@ final class PemCertificates {
       return operation.get();
     } catch (IOException _) {
       throw AsamanException.badFile(
-          file, "cannot be read", "cert and client-cert must name files in PEM form");
+          file, "cannot be read", Hint.of("cert and client-cert must name files in PEM form"));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw AsamanException.badFile(
-          file, "is not usable as certificates: " + e.getMessage(), "name a file in PEM form");
+          file,
+          "is not usable as certificates: " + e.getMessage(),
+          Hint.of("name a file in PEM form"));
     }
   }
 
@@ -137,7 +140,7 @@ final class PemCertificates {
         .forEach(block -> pemBlocks.append(block.group()).append('\n'));
     if (pemBlocks.isEmpty()) {
       throw AsamanException.badFile(
-          fileOrFolder, "holds no certificate", "name a file in PEM form");
+          fileOrFolder, "holds no certificate", Hint.of("name a file in PEM form"));
     }
     return CertificateFactory.getInstance("X.509")
         .generateCertificates(
@@ -169,7 +172,8 @@ final class PemCertificates {
       throw AsamanException.badFile(
           file,
           "holds no unencrypted private key",
-          "convert it with 'openssl pkcs8 -topk8 -nodes' and put key and certificate into one file");
+          Hint.of(
+              "convert it with 'openssl pkcs8 -topk8 -nodes' and put key and certificate into one file"));
     }
     byte[] content = Base64.getMimeDecoder().decode(block.group(2));
     byte[] pkcs8Key = block.group(1) == null ? content : toPkcs8(content);
@@ -181,7 +185,7 @@ final class PemCertificates {
       }
     }
     throw AsamanException.badFile(
-        file, "holds a private key of an unknown kind", "use RSA, EC or EdDSA");
+        file, "holds a private key of an unknown kind", Hint.of("use RSA, EC or EdDSA"));
   }
 
   /// Converts an RSA key from PKCS #1 to PKCS #8 (RFC 5958, section 2), the format that Java reads,

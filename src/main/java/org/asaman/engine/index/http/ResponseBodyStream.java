@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
 import org.asaman.formats.archive.BulkReadInputStream;
+import org.asaman.formats.problem.Hint;
 
 /// An HTTP response body that fails if the server sends it too slowly.
 public final class ResponseBodyStream extends BulkReadInputStream {
@@ -53,7 +54,7 @@ public final class ResponseBodyStream extends BulkReadInputStream {
       throw NetworkErrorClassifier.requestError(
           url,
           "sends too slowly: " + bytesRead + " bytes in " + elapsed.toMinutes() + " minutes",
-          "try again later");
+          Hint.of("try again later"));
     }
     return count;
   }

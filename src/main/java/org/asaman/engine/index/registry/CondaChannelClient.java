@@ -28,6 +28,7 @@ import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -75,7 +76,8 @@ public final class CondaChannelClient {
       this.channelUrl = Urls.parse(channelUrl.replaceFirst("/*$", "/"));
     } catch (IllegalArgumentException _) {
       throw AsamanException.usage(
-          "'" + redactSecrets(channelUrl) + "' is not an address", "correct --toolchain-mirror");
+          "'" + redactSecrets(channelUrl) + "' is not an address",
+          Hint.of("correct --toolchain-mirror"));
     }
     this.httpClient =
         new IndexHttpClient(
@@ -103,7 +105,7 @@ public final class CondaChannelClient {
       get(file.url(), download);
       if (!download.digest().equals(digest)) {
         throw AsamanException.badFile(
-            file.filename(), "does not have the pinned size", "run asaman lock --upgrade");
+            file.filename(), "does not have the pinned size", Hint.of("run asaman lock --upgrade"));
       }
       store.moveIn(target, digest);
     } finally {
@@ -179,7 +181,7 @@ public final class CondaChannelClient {
               file)
           == MAX_FILE_BYTES) {
         throw NetworkErrorClassifier.requestError(
-            response.url(), "has more than 1 GiB", "use another --toolchain-mirror");
+            response.url(), "has more than 1 GiB", Hint.of("use another --toolchain-mirror"));
       }
       Digest digest = Digest.ofFile(file);
       store.moveIn(file, digest);
@@ -214,16 +216,20 @@ public final class CondaChannelClient {
               new Problem.IndexFailed(
                   displayUrl,
                   "is missing",
-                  "check --toolchain-mirror; if the channel has deleted the file, run asaman lock --upgrade"));
+                  Hint.of(
+                      "check --toolchain-mirror; if the channel has deleted the file, run asaman lock --upgrade")));
       case Problem.IndexFailed failure ->
           new AsamanException(
               new Problem.IndexFailed(
                   displayUrl,
-                  redactSecrets(failure.message()),
-                  error.getCause() instanceof IOException cause
-                          && NetworkErrorClassifier.isTransient(cause)
-                      ? "check your network and --toolchain-mirror"
-                      : failure.hint()));
+                  (error.getCause() instanceof IOException cause
+                              && NetworkErrorClassifier.isTransient(cause)
+                          ? failure
+                              .message()
+                              .withoutHints()
+                              .withHints(Hint.of("check your network and --toolchain-mirror"))
+                          : failure.message())
+                      .mapText(CondaChannelClient::redactSecrets)));
       default -> error;
     };
   }
@@ -250,7 +256,7 @@ public final class CondaChannelClient {
                     NetworkErrorClassifier.requestError(
                         indexUrl,
                         "has its shards at an address that asaman does not follow",
-                        "use another --toolchain-mirror"))));
+                        Hint.of("use another --toolchain-mirror")))));
     return store.write(out -> index.get().writeWithBaseUrl(PROXIED_SHARDS_PATH, out));
   }
 

@@ -21,6 +21,7 @@ import org.asaman.engine.index.http.NetworkErrorClassifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Hash;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -56,12 +57,14 @@ public record OciRegistryClient(
     Matcher matcher = IMAGE_REFERENCE_PATTERN.matcher(reference);
     if (!matcher.matches()) {
       throw AsamanException.badFile(
-          reference, "is not the address of an image", "write " + SCHEME + "HOST/NAME@sha256:…");
+          reference,
+          "is not the address of an image",
+          Hint.of("write " + SCHEME + "HOST/NAME@sha256:…"));
     }
     String host = matcher.group("host");
     if (!Urls.isValidHttpUrl(Urls.parse("http://" + host))) {
       throw AsamanException.badFile(
-          reference, "names no host", "write " + SCHEME + "HOST/NAME@sha256:…");
+          reference, "names no host", Hint.of("write " + SCHEME + "HOST/NAME@sha256:…"));
     }
     boolean isLocal = Urls.isLocalhost(URI.create("http://" + host));
     OciRegistryClient client =
@@ -76,8 +79,9 @@ public record OciRegistryClient(
       throw AsamanException.badFile(
           reference,
           "is a tag, which can change",
-          "write %s%s/%s@sha256:%s instead"
-              .formatted(SCHEME, host, client.repository, client.resolveTag(tag)));
+          Hint.of(
+              "write %s%s/%s@sha256:%s instead"
+                  .formatted(SCHEME, host, client.repository, client.resolveTag(tag))));
     }
     return client;
   }
@@ -144,7 +148,7 @@ public record OciRegistryClient(
     } catch (JacksonException _) {
       // Invalid JSON leads to the "gives no token" error below.
     }
-    throw NetworkErrorClassifier.requestError(realm, "gives no token for " + repository, "");
+    throw NetworkErrorClassifier.requestError(realm, "gives no token for " + repository);
   }
 
   private URI parseSafeRealm(String url) {
@@ -161,8 +165,7 @@ public record OciRegistryClient(
     } catch (IllegalArgumentException _) {
       // A malformed URL leads to the error below.
     }
-    throw NetworkErrorClassifier.requestError(
-        registryUrl, "asks for a login at no safe address", "");
+    throw NetworkErrorClassifier.requestError(registryUrl, "asks for a login at no safe address");
   }
 
   /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry
@@ -187,12 +190,11 @@ public record OciRegistryClient(
   private static byte[] readJsonBody(HttpResponse response) throws IOException {
     if (response.isNotFound()) {
       throw NetworkErrorClassifier.requestError(
-          response.url(), "has no such image", "check its name");
+          response.url(), "has no such image", Hint.of("check its name"));
     }
     byte[] body = response.body().readNBytes(MAX_JSON_BYTES + 1);
     if (body.length > MAX_JSON_BYTES) {
-      throw NetworkErrorClassifier.requestError(
-          response.url(), "sends more than any manifest has", "");
+      throw NetworkErrorClassifier.requestError(response.url(), "sends more than any manifest has");
     }
     return body;
   }

@@ -47,7 +47,7 @@ public record PackageIndexOptions(
       return Urls.parse(baseUrl + path.replace("+", "%2B"));
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
-          new Problem.IndexFailed(location, String.valueOf(e.getMessage()), ""), e);
+          new Problem.IndexFailed(location, String.valueOf(e.getMessage())), e);
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.SecretEnvironmentVariableFilter;
@@ -46,7 +47,7 @@ public record PackageManagerConfigReader(
 
   public static TomlTableReader readToolTable(Path project, String name) {
     return readTomlIfExists(project.resolve("pyproject.toml"))
-        .orElseGet(() -> TomlTableReader.parse("", "", ""))
+        .orElseGet(() -> TomlTableReader.parse("", ""))
         .tableOrEmpty("tool")
         .tableOrEmpty(name);
   }
@@ -159,7 +160,8 @@ public record PackageManagerConfigReader(
           Urls.parseUrlOrPath(url.contains(":") ? url : base.resolve(url).toString()), flat);
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
-          new Problem.Usage(location + ": " + e.getMessage(), "correct the address of the index"),
+          new Problem.Usage(
+              location + ": " + e.getMessage(), Hint.of("correct the address of the index")),
           e);
     }
   }

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
@@ -108,9 +109,10 @@ public final class PipConfigReader {
   private static AsamanException invalidValue(String name, String expected) {
     return AsamanException.usage(
         "pip's configuration: " + name + " is not " + expected,
-        "write only the value, without quotes or a comment, in "
-            + configFileName()
-            + " or the PIP_ variable");
+        Hint.of(
+            "write only the value, without quotes or a comment, in "
+                + configFileName()
+                + " or the PIP_ variable"));
   }
 
   /// Returns the paths of pip's configuration files. Later files override earlier ones.
@@ -211,7 +213,7 @@ public final class PipConfigReader {
                 lineNumber,
                 0,
                 "is neither a [section] nor a setting in one",
-                "correct pip's configuration"));
+                Hint.of("correct pip's configuration")));
       }
     }
     fileValues.forEach((key, text) -> {
@@ -225,7 +227,8 @@ public final class PipConfigReader {
   private static List<String> readLines(Path file) {
     try {
       if (Files.size(file) > MAX_FILE_BYTES) {
-        throw AsamanException.badFile(file, "is larger than 1 MiB", "correct pip's configuration");
+        throw AsamanException.badFile(
+            file, "is larger than 1 MiB", Hint.of("correct pip's configuration"));
       }
       return new String(Files.readAllBytes(file), UTF_8)
           .replaceFirst("^\uFEFF", "")

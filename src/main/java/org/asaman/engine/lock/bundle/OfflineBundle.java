@@ -21,6 +21,7 @@ import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads and writes offline bundles: tar archives with a build lock and every file that its builds
@@ -52,7 +53,7 @@ public final class OfflineBundle {
     members.put(LOCK_FILE_NAME, new Item.File(store.verifiedPath(lockDigest)));
     ExceptionTranslator.write(
         target,
-        "name another file with -o",
+        Hint.of("name another file with -o"),
         () ->
             AtomicFile.write(
                 target, out -> CanonicalTarGzWriter.writeTar(out, members, mtimeSeconds)));

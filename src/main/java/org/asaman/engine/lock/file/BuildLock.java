@@ -1,5 +1,6 @@
 package org.asaman.engine.lock.file;
 
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,6 +26,8 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.BuiltInPackageSettings;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -175,10 +178,12 @@ public record BuildLock(
 
   /// Returns a warning if the current Python version differs from the one that this build lock was
   /// created with. Never warns for `--hermetic` builds, because they download the pinned Python.
-  public Optional<String> pythonMismatchWarning(PythonInterpreter currentPython) {
+  public Optional<Message> pythonMismatchWarning(Path file, PythonInterpreter currentPython) {
     return Optional.of(
-            "was made with Python %s, and this is %s: wheels with machine code may get other hashes; asaman lock --hermetic pins Python too"
-                .formatted(interpreter.version(), currentPython.version()))
+            Message.of(
+                "%s was made with Python %s, and this is %s: wheels with machine code may get other hashes"
+                    .formatted(file, interpreter.version(), currentPython.version()),
+                Hint.of("asaman lock --hermetic pins Python too")))
         .filter(_ ->
             hermeticToolchain().isEmpty()
                 && !interpreter.version().equals(currentPython.version()));

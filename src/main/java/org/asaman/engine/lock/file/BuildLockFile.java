@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -149,7 +150,7 @@ public final class BuildLockFile {
       throw AsamanException.badFile(
           file,
           "would be larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB",
-          "lock fewer Pythons or groups");
+          Hint.of("lock fewer Pythons or groups"));
     }
     return text;
   }
@@ -170,7 +171,7 @@ public final class BuildLockFile {
       AtomicFile.write(file, out -> out.write(bytes));
       return true;
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "name another folder");
+      throw AsamanException.badFile(file, "cannot be written", e, Hint.of("name another folder"));
     }
   }
 

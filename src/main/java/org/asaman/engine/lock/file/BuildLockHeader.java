@@ -10,6 +10,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -129,7 +130,8 @@ public record BuildLockHeader(
           sides.stream().flatMap(side -> side.strings("options").stream()).toList(),
           LockfileCreatorCommand.parse(sides.getFirst().optionalString("created-by").orElse("")));
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "correct its 'options'");
+      throw AsamanException.badFile(
+          file, String.valueOf(e.getMessage()), Hint.of("correct its 'options'"));
     }
   }
 }

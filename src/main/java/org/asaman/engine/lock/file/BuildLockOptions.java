@@ -16,6 +16,7 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The options that apply to a whole build lock file.
@@ -103,7 +104,9 @@ public record BuildLockOptions(
       return options;
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(
-          settings.file(), String.valueOf(e.getMessage()), "check the table of " + table.name());
+          settings.file(),
+          String.valueOf(e.getMessage()),
+          Hint.of("check the table of " + table.name()));
     }
   }
 

@@ -30,6 +30,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
@@ -47,8 +48,9 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param isMergeSide true when parsing one side of a git merge conflict. Missing or duplicate
 ///   build tool entries are then tolerated
 public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMergeSide) {
-  static final String RECREATE_HINT =
-      "create the lock file again with asaman lock --upgrade, or restore it from your history";
+  static final Hint RECREATE_HINT =
+      Hint.of(
+          "create the lock file again with asaman lock --upgrade, or restore it from your history");
 
   /// Parses the text of a `pyproject.build.toml`.
   public static MultiTargetBuildLock readProject(String text) {
@@ -70,7 +72,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       throw AsamanException.badFile(
           displayName,
           "has a merge conflict",
-          "to resolve it, run " + (isProjectLock ? "asaman lock ." : "asaman sync or asaman lock"));
+          Hint.of(
+              "to resolve it, run "
+                  + (isProjectLock ? "asaman lock ." : "asaman sync or asaman lock")));
     }
     TomlTableReader root = TomlTableReader.parseLock(displayName, text, RECREATE_HINT);
     String format = root.string("lock-version");
@@ -84,7 +88,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               + BuildLockWriter.SINGLE_TARGET_FORMAT
               + " and "
               + BuildLockWriter.MULTI_TARGET_FORMAT,
-          "use the asaman that wrote it, or create it again with asaman lock --upgrade");
+          Hint.of("use the asaman that wrote it, or create it again with asaman lock --upgrade"));
     }
     HermeticBuildRules rules =
         hasTargets

@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import tools.jackson.databind.SerializationFeature;
@@ -51,7 +52,7 @@ public enum DependencyGraphFormat {
         .forEach(release -> tree.add(release, ""));
     if (tree.text.isEmpty()) {
       throw AsamanException.notFound(
-          name.value(), "in " + file, "asaman lock --graph shows what is");
+          name.value(), "in " + file, Hint.of("asaman lock --graph shows what is"));
     }
     return tree.text.toString();
   }

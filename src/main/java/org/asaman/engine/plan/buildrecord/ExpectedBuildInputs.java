@@ -19,6 +19,7 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.SettingsListSorter;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
@@ -154,8 +155,8 @@ public record ExpectedBuildInputs(
                     : "was built with extra settings, or lacks yours",
                 mismatches.stream().map(Object::toString).toList(),
                 isPinned()
-                    ? "delete it, and run asaman build"
-                    : "run this in the project that it was built for"));
+                    ? Hint.of("delete it, and run asaman build")
+                    : Hint.of("run this in the project that it was built for")));
   }
 
   /// Returns true if the wheel is built from the user's own project, and that project has a build

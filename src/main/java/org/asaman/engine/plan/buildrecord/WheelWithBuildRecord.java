@@ -31,6 +31,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
@@ -82,7 +83,7 @@ public record WheelWithBuildRecord(
       throw AsamanException.badFile(
           wheel,
           "has no record beside it",
-          "build it again, or rebuild its source with asaman stress");
+          Hint.of("build it again, or rebuild its source with asaman stress"));
     }
     BuildRecord record = BuildRecord.read(recordFile);
     Digest digest = hashWheel(wheel);
@@ -90,19 +91,21 @@ public record WheelWithBuildRecord(
       throw AsamanException.badFile(
           wheel,
           "was renamed: its build record says " + record.wheel().filename(),
-          "rename it back");
+          Hint.of("rename it back"));
     }
 
     if (!record.wheel().canonical()) {
       throw AsamanException.badFile(
-          wheel, "has the backend's own bytes (--raw)", "rebuild its source with asaman stress");
+          wheel,
+          "has the backend's own bytes (--raw)",
+          Hint.of("rebuild its source with asaman stress"));
     }
 
     try {
       WheelWithBuildRecord result = new WheelWithBuildRecord(wheel, digest, record);
       if (!result.name().release().isBuildOf(result.release())) {
         throw AsamanException.badFile(
-            wheel, "has the build record of another release", "build it again");
+            wheel, "has the build record of another release", Hint.of("build it again"));
       }
       // Called only for validation: planRebuild throws if a field of the build record is malformed.
       PackageBuildPlan _ =
@@ -117,7 +120,7 @@ public record WheelWithBuildRecord(
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new AsamanException(
           new Problem.BadFile(
-              recordFile.toString(), "is not a build record", "build the wheel again"),
+              recordFile.toString(), "is not a build record", Hint.of("build the wheel again")),
           e);
     }
   }

@@ -10,6 +10,7 @@ import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.InstallerBuildSettings.Setting;
 import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -33,7 +34,7 @@ public record PackageManagerBuildConfig(
     List<RequirementLine> requirements,
     SortedMap<ProjectName, NonIndexSource> nonIndexSources,
     ProjectConfig config,
-    List<String> warnings) {
+    List<Message> warnings) {
   public static final PackageManagerBuildConfig NONE =
       new PackageManagerBuildConfig(
           List.of(),
@@ -80,7 +81,12 @@ public record PackageManagerBuildConfig(
 
   /// Returns a string for cache keys that changes whenever a pip or uv build setting changes.
   public String fingerprint() {
-    return List.of(globalSettings, settingsByPackage, nonIndexSources, warnings).toString();
+    return List.of(
+            globalSettings,
+            settingsByPackage,
+            nonIndexSources,
+            warnings.stream().map(Message::oneLine).toList())
+        .toString();
   }
 
   /// Returns a copy with the git, URL and path sources from a dependency's `[tool.uv.sources]`

@@ -26,6 +26,7 @@ import org.asaman.formats.config.InstallerBuildSettings.Kind;
 import org.asaman.formats.config.InstallerBuildSettings.Setting;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -142,7 +143,7 @@ public final class PipAndUvSettingsReader {
       ignoredSettings.warn(
           "the environment",
           "build constraints from a URL",
-          "name a file in PIP_BUILD_CONSTRAINT or UV_BUILD_CONSTRAINT");
+          Hint.of("name a file in PIP_BUILD_CONSTRAINT or UV_BUILD_CONSTRAINT"));
       return;
     }
     List<Problem> problems = new ArrayList<>();
@@ -201,7 +202,7 @@ public final class PipAndUvSettingsReader {
       switch (name) {
         case ":all:" ->
             ignoredSettings.warn(
-                location, "no-binary to all build tools", "use --build-deps=source");
+                location, "no-binary to all build tools", Hint.of("use --build-deps=source"));
         case ":none:" ->
             globalSettings.removeIf(setting -> setting.kind() == Kind.NO_BINARY_PACKAGE);
         default -> addOrWarn(globalSettings, location, Kind.NO_BINARY_PACKAGE, name);
@@ -234,7 +235,7 @@ public final class PipAndUvSettingsReader {
         ignoredSettings.warn(
             file.file(),
             "your private extra-build-variables",
-            "locks and records would show them, so move them into the project");
+            Hint.of("locks and records would show them, so move them into the project"));
       }
     }
     ignoredSettings.checkUv(files, settingsReader);
@@ -425,7 +426,7 @@ public final class PipAndUvSettingsReader {
       ignoredSettings.warn(
           entry.file(),
           "match-runtime for " + packageName,
-          "add " + requirement.name() + " to your dependencies, and lock them");
+          Hint.of("add " + requirement.name() + " to your dependencies, and lock them"));
     }
     return requirement.toString();
   }
@@ -452,7 +453,7 @@ public final class PipAndUvSettingsReader {
     try {
       settings.add(new Setting(kind, value));
     } catch (IllegalArgumentException e) {
-      ignoredSettings.warn(location, "a value of " + kind, String.valueOf(e.getMessage()));
+      ignoredSettings.warn(location, "a value of " + kind, Hint.of(String.valueOf(e.getMessage())));
     }
   }
 

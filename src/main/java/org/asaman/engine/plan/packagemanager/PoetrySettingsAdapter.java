@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Reads the index and build settings of Poetry.
@@ -34,7 +35,8 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
         .forEach(name ->
-            ignoredSettings.warn("the environment", name, "use the settings of [tool.asaman]"));
+            ignoredSettings.warn(
+                "the environment", name, Hint.of("use the settings of [tool.asaman]")));
     Stream.concat(
             Stream.of(settings.folder().resolve("poetry.toml")),
             settings
@@ -46,7 +48,7 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
           ignoredSettings.warnIfSet(
               file.tableAt("installer"),
               "build-config-settings",
-              "use config-settings of the package");
+              Hint.of("use config-settings of the package"));
           ignoredSettings.warnIfSet(
               file.tableAt("installer"),
               "only-binary",

@@ -12,6 +12,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -24,7 +25,7 @@ public record UvConfigFiles(PackageManagerConfigReader settings) {
     Optional<Path> explicitFile = settings.environmentVariable("UV_CONFIG_FILE").map(Path::of);
     if (explicitFile.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(
-          explicitFile.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
+          explicitFile.orElseThrow(), "not found", Hint.of("correct UV_CONFIG_FILE"));
     }
     if (explicitFile.isPresent()
         || settings

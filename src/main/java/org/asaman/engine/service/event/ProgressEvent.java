@@ -2,6 +2,8 @@ package org.asaman.engine.service.event;
 
 import java.time.Duration;
 import java.util.OptionalInt;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Release;
 
 /// An event that a running command reports to the progress display.
@@ -49,21 +51,25 @@ public sealed interface ProgressEvent {
   record Finished(String subject, Outcome outcome, String detail) implements ProgressEvent {}
 
   /// An informational message that requires no action from the user.
-  record Note(String text) implements ProgressEvent {}
-
-  /// Wraps a note or warning that is not actionable. `asaman sync` prints it only with `--verbose`.
-  record VerboseMessage(ProgressEvent message) implements ProgressEvent {
-    public VerboseMessage(String note) {
-      this(new Note(note));
+  record Note(Message message) implements ProgressEvent {
+    public Note(String summary, Hint... hints) {
+      this(Message.of(summary, hints));
     }
   }
+
+  /// Wraps a note or warning that is not actionable. It is printed only with `--verbose`.
+  record VerboseMessage(ProgressEvent message) implements ProgressEvent {}
 
   /// Reports that a new wheel overwrote a file in the output folder that had the same name but
   /// different content.
   record WheelReplaced(String fileName) implements ProgressEvent {}
 
   /// A warning for the user. The command continues.
-  record Warning(String text) implements ProgressEvent {}
+  record Warning(Message message) implements ProgressEvent {
+    public Warning(String summary, Hint... hints) {
+      this(Message.of(summary, hints));
+    }
+  }
 
   /// Signals that this run's result must not be cached. The next run could give a different result
   /// even with unchanged input files.
@@ -79,7 +85,4 @@ public sealed interface ProgressEvent {
     DIFFERENT,
     FAILED
   }
-
-  /// A line of text to print below a warning, in a form that the user can copy and paste.
-  record WarningDetail(String text) implements ProgressEvent {}
 }

@@ -1,16 +1,36 @@
 package org.asaman.engine.service.event;
 
+import org.asaman.formats.problem.Hint;
 /// Receives the progress events of a command. Implementations must be thread-safe, because events
 /// come from any thread.
+import org.asaman.formats.problem.Message;
+
 @FunctionalInterface
 public interface ProgressListener {
   void onEvent(ProgressEvent event);
 
-  default void warn(String text) {
-    onEvent(new ProgressEvent.Warning(text));
+  default void warn(Message message) {
+    onEvent(new ProgressEvent.Warning(message));
   }
 
-  default void note(String text) {
-    onEvent(new ProgressEvent.Note(text));
+  default void warn(String summary, Hint... hints) {
+    warn(Message.of(summary, hints));
+  }
+
+  default void note(Message message) {
+    onEvent(new ProgressEvent.Note(message));
+  }
+
+  default void note(String summary, Hint... hints) {
+    note(Message.of(summary, hints));
+  }
+
+  /// Reports a note that only `--verbose` shows.
+  default void verbose(Message message) {
+    onEvent(new ProgressEvent.VerboseMessage(new ProgressEvent.Note(message)));
+  }
+
+  default void verbose(String summary, Hint... hints) {
+    verbose(Message.of(summary, hints));
   }
 }

@@ -8,6 +8,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 
 /// The build options that apply to all packages.
 ///
@@ -101,7 +102,7 @@ public record BuildSettings(
             AsamanException.badFile(
                 config.file(),
                 "has a source-date-epoch that is no time",
-                "write seconds, or a date such as 2024-01-31"));
+                Hint.of("write seconds, or a date such as 2024-01-31")));
   }
 
   public BuildSettings withOutput(Path folder) {

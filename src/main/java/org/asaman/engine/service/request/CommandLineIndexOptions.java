@@ -10,6 +10,7 @@ import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexOptions;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.RequirementsFile;
 
 /// The package index options from the command line. They are later combined with the options in
@@ -90,12 +91,14 @@ public record CommandLineIndexOptions(
     return ExceptionTranslator.parseArgument(
         () -> PackageIndexOptions.parseLocation(link),
         "--find-links cannot be used: ",
-        "name a folder or an address");
+        Hint.of("name a folder or an address"));
   }
 
   private static IndexUrl parseIndexUrl(String url) {
     return ExceptionTranslator.parseArgument(
-        () -> IndexUrl.of(url), "an index cannot be used: ", "name a URL of a simple index");
+        () -> IndexUrl.of(url),
+        "an index cannot be used: ",
+        Hint.of("name a URL of a simple index"));
   }
 
   private static List<ConfiguredPackageIndex> credentialsOnly(

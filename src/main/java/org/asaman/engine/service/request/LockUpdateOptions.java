@@ -11,6 +11,7 @@ import org.asaman.engine.lock.file.BundledLibraryFinder;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The options for creating or updating asaman's lock file. Omitted options keep their values from
@@ -76,17 +77,18 @@ public record LockUpdateOptions(
   /// Returns a warning for each `--upgrade NAME` option that has no effect. There are two causes:
   /// - The build lock has no package with that name.
   /// - The package is a native library that is not copied into any wheel.
-  public List<String> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file) {
-    List<String> warnings = new ArrayList<>();
+  public List<Message> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file) {
+    List<Message> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
       if (lock.locks().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
-            "--upgrade "
-                + name
-                + ": "
-                + (lock.locks().stream().anyMatch(target -> target.hasCondaPackage(name))
-                    ? "no wheel bundles it, so its pins stay; --upgrade without a name renews the build environments too"
-                    : file + " has nothing of this name"));
+            Message.of(
+                "--upgrade "
+                    + name
+                    + ": "
+                    + (lock.locks().stream().anyMatch(target -> target.hasCondaPackage(name))
+                        ? "no wheel bundles it, so its pins stay; --upgrade without a name renews the build environments too"
+                        : file + " has nothing of this name")));
       }
     }
     return warnings;

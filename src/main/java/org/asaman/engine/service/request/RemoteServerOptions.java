@@ -19,6 +19,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.RemoteExecutionConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 
 /// Selects and configures the remote execution server.
 ///
@@ -75,7 +76,7 @@ public record RemoteServerOptions(
     throwUsageIf(
         servers.size() > 1,
         "--remote is given several times, and this takes one",
-        "asaman stress takes several");
+        Hint.of("asaman stress takes several"));
     Optional<Server> server = servers.stream().findFirst();
     server.filter(Server::executes).ifPresent(_ -> requireRemoteCompatible(request, system));
     return server;
@@ -88,7 +89,7 @@ public record RemoteServerOptions(
     throwUsageIf(
         cacheUrl.isPresent(),
         "--remote-cache cannot be used to compare builds",
-        "leave --remote-cache out");
+        Hint.of("leave --remote-cache out"));
     if (executorUrls.isEmpty()) {
       requireNoServerOptions();
       return List.of();
@@ -102,7 +103,7 @@ public record RemoteServerOptions(
     throwUsageIf(
         !executorUrls.isEmpty() && cacheUrl.isPresent(),
         "--remote and --remote-cache cannot be combined",
-        "use --remote: such a server shares results too");
+        Hint.of("use --remote: such a server shares results too"));
     List<String> urls = executorUrls.isEmpty() ? cacheUrl.stream().toList() : executorUrls;
     if (!urls.isEmpty()) {
       requireSingleServerForCredentials(urls);
@@ -120,7 +121,7 @@ public record RemoteServerOptions(
     throwUsageIf(
         configs.size() > 1,
         "two settings files name a server",
-        "name the one to use with --remote");
+        Hint.of("name the one to use with --remote"));
     if (configs.isEmpty()) {
       requireNoServerOptions();
       return List.of();
@@ -143,18 +144,18 @@ public record RemoteServerOptions(
     throwUsageIf(
         request.sandbox() == SandboxKind.NONE,
         "--sandbox none and a server that builds cannot be combined",
-        "use one of them");
+        Hint.of("use one of them"));
     throwUsageIf(
         system.rootfs().isEmpty() && (!request.settings().isolation() || needsRepair),
         (needsRepair ? "--repair" : "--no-isolation") + " on a server needs --root",
-        "asaman cannot inspect the workers' own system");
+        Hint.of("asaman cannot inspect the workers' own system"));
   }
 
   private void requireNoServerOptions() {
     throwUsageIf(
         !commandLine.equals(RemoteExecutionConfig.NONE),
         "options of a server are given, and no server",
-        "name it with --remote");
+        Hint.of("name it with --remote"));
   }
 
   /// Throws if the user has set credentials in an environment variable such as
@@ -172,7 +173,7 @@ public record RemoteServerOptions(
     throwUsageIf(
         !variableSuffix.isEmpty(),
         fileConfig.origin() + " names a server, and ASAMAN_REMOTE" + variableSuffix + " is set",
-        "name the server yourself, with --remote or ASAMAN_REMOTE");
+        Hint.of("name the server yourself, with --remote or ASAMAN_REMOTE"));
   }
 
   /// Throws if the user gave credentials and more than one server. All credentials are sent to
@@ -185,7 +186,7 @@ public record RemoteServerOptions(
     throwUsageIf(
         urls.size() > 1 && hasCredentials,
         "credentials are given for several servers, and each would get those of the others",
-        "name one server at a time");
+        Hint.of("name one server at a time"));
   }
 
   private Server createServer(
@@ -203,7 +204,7 @@ public record RemoteServerOptions(
             throwUsageIf(
                 RESERVED_PROPERTIES.contains(name),
                 "the property " + name + " is one that asaman sets",
-                "leave it out"));
+                Hint.of("leave it out")));
     Optional<Path> caCertificates = commandLine.caCertificates().or(baseConfig::caCertificates);
     Optional<Path> clientCertificate =
         commandLine.clientCertificate().or(baseConfig::clientCertificate);
@@ -214,20 +215,18 @@ public record RemoteServerOptions(
     throwUsageIf(
         clientKey.isPresent() && clientCertificate.isEmpty(),
         "--remote-key is without --remote-cert",
-        "name both");
+        Hint.of("name both"));
     // The error message omits the URL, because it may contain credentials.
     RemoteServerUrl address =
         ExceptionTranslator.parseArgument(
-            () -> RemoteServerUrl.parse(url), "the address of the server ", "");
+            () -> RemoteServerUrl.parse(url), "the address of the server ");
     throwUsageIf(
         !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
         address + " is not encrypted, and certificates are given",
-        "write grpcs://");
+        Hint.of("write grpcs://"));
     long jobs = commandLine.jobs().orElse(baseConfig.jobs().orElse(DEFAULT_JOBS));
     throwUsageIf(
-        jobs < 1 || jobs > MAX_JOBS,
-        "--remote-jobs " + jobs + " is not between 1 and " + MAX_JOBS,
-        "");
+        jobs < 1 || jobs > MAX_JOBS, "--remote-jobs " + jobs + " is not between 1 and " + MAX_JOBS);
     return new Server(
         new RemoteConnectionOptions(
             address, headers, caCertificates, clientCertificate, clientKey, properties),
@@ -240,17 +239,15 @@ public record RemoteServerOptions(
     throwUsageIf(
         !Files.isRegularFile(file) || !Files.isReadable(file),
         file + " cannot be read",
-        "name a PEM file");
+        Hint.of("name a PEM file"));
   }
 
   private static void requireValidHeader(String name, String value) {
     throwUsageIf(
         !name.matches("[0-9a-z_.-]+") || name.endsWith("-bin"),
-        "'" + name + "' is not the name of a header",
-        "");
+        "'" + name + "' is not the name of a header");
     throwUsageIf(
         !value.chars().allMatch(c -> c >= 0x20 && c <= 0x7e),
-        "the header " + name + " holds what is not plain ASCII",
-        "");
+        "the header " + name + " holds what is not plain ASCII");
   }
 }

@@ -13,6 +13,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectoryLister;
 
@@ -89,11 +90,11 @@ record CheckoutFileSelector(
           AsamanException.badFile(
               realPath,
               "is spelled " + collector.relativePath(folder) + " in git",
-              "rename it, or use a fresh clone");
+              Hint.of("rename it, or use a fresh clone"));
       if (forRelease) {
         throw spellingError;
       }
-      listener.accept(new ProgressEvent.Warning(ProblemFormatter.oneLine(spellingError.problem())));
+      listener.accept(new ProgressEvent.Warning(ProblemFormatter.message(spellingError.problem())));
     }
     return realPath.equals(folder);
   }

@@ -54,7 +54,7 @@ record GitWorkTree(
       Path root, Map<String, String> environment, OperatingSystem operatingSystem) {
     GitRunner git = new GitRunner(root, environment, Duration.ofMinutes(2), 256L << 20);
     if (!git.run("rev-parse", "--show-cdup").isEmpty()) {
-      throw AsamanException.badFile(root.resolve(".git"), "is not a repository", "");
+      throw AsamanException.badFile(root.resolve(".git"), "is not a repository");
     }
     Optional<String> head = git.runOptional("rev-parse", "--quiet", "--verify", "HEAD");
     return new GitWorkTree(

@@ -19,6 +19,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.sdist.SdistFileListing;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PortablePath;
 
@@ -104,9 +105,9 @@ public final class LocalProjectCheckout {
       throw AsamanException.badFile(
           folder,
           "has more than " + CheckoutFileCollector.LIMITS_DESCRIPTION,
-          "move data out of the project, or build a shallow clone");
+          Hint.of("move data out of the project, or build a shallow clone"));
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be read as a project", e, "");
+      throw AsamanException.badFile(folder, "cannot be read as a project", e);
     }
   }
 

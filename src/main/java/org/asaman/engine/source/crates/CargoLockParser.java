@@ -3,12 +3,13 @@ package org.asaman.engine.source.crates;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Parses the registry and git dependencies in a `Cargo.lock`. Local crates, which have no `source`
 /// key, are skipped.
 final class CargoLockParser {
-  private static final String HINT = "tell the maintainers of the package";
+  private static final Hint HINT = Hint.of("tell the maintainers of the package");
 
   private CargoLockParser() {}
 

@@ -73,7 +73,7 @@ record CargoWorkspaceSanitizer(DiskCacheStore store) {
     try {
       return fileName.equals("Cargo.lock")
           ? sanitizeLock(text)
-          : TomlTableReader.parse(path, text, "")
+          : TomlTableReader.parse(path, text)
               .toToml((keys, table) -> isAllowedKey(keys, table, depth));
     } catch (AsamanException e) {
       return "not taken: " + e.getMessage() + "\n";
@@ -144,7 +144,7 @@ record CargoWorkspaceSanitizer(DiskCacheStore store) {
   /// manifests out there, because asaman has not removed their unsafe settings.
   private static void requireInsideSource(String key, TomlTableReader table, int depth) {
     if (table.stringOrStrings(key).stream().anyMatch(folder -> escapesSource(folder, depth))) {
-      throw table.error(key, "'" + key + "' leads out of the source", "");
+      throw table.error(key, "'" + key + "' leads out of the source");
     }
   }
 

@@ -26,6 +26,8 @@ import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.resource.ClasspathResources;
 import org.asaman.formats.toml.TomlTableReader;
@@ -151,7 +153,7 @@ record CrateFetcher(
         .filter(file -> file.isAbsolute() && Files.isReadable(file))
         .findFirst()
         .map(file ->
-            TomlTableReader.read(file, MAX_CONFIG_BYTES, "correct it")
+            TomlTableReader.read(file, MAX_CONFIG_BYTES, Hint.of("correct it"))
                 .toToml(REGISTRY_TABLES, SECRET_KEYS));
   }
 
@@ -185,26 +187,37 @@ record CrateFetcher(
         log.lines().map(String::stripTrailing).filter(line -> !line.isEmpty()).toList();
     List<String> logTail = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
     return new AsamanException(
-        new Problem.BuildFailed(subject, "could not fetch its crates", logTail, "", hintFor(log)));
+        new Problem.BuildFailed(
+            subject,
+            Message.of("could not fetch its crates").withHints(hintsFor(log)),
+            logTail,
+            "",
+            Optional.empty()));
   }
 
-  private static String hintFor(String log) {
+  private static List<Hint> hintsFor(String log) {
     if (log.contains("asaman: cargo is not installed")) {
-      return "install Rust so that cargo and rustc are on PATH";
+      return List.of(Hint.of("install Rust so that cargo and rustc are on PATH"));
     }
     if (log.contains("--locked")) {
-      return "its Cargo.lock does not fit its Cargo.toml: tell its maintainers, or correct it with a"
-          + " patch in asaman.toml";
+      return List.of(
+          Hint.of(
+              "its Cargo.lock does not fit its Cargo.toml: tell its maintainers, or correct it with a"
+                  + " patch in asaman.toml"));
     }
     if (log.contains("lock file version")) {
-      return "its Cargo.lock wants a newer Cargo: install a newer Rust";
+      return List.of(Hint.of("its Cargo.lock wants a newer Cargo: install a newer Rust"));
     }
     if (log.contains("specified without providing")) {
-      return "one of its crates comes from git without a Cargo.lock, or from a private registry: use a release whose"
-          + " crates come from Cargo's own registry";
+      return List.of(
+          Hint.of(
+              "one of its crates comes from git without a Cargo.lock, or from a private registry: use a release whose"
+                  + " crates come from Cargo's own registry"));
     }
     return log.contains("failed to select a version")
-        ? "Cargo's registry lacks a crate that its Cargo.lock lists; check your Cargo configuration"
-        : "";
+        ? List.of(
+            Hint.of(
+                "Cargo's registry lacks a crate that its Cargo.lock lists; check your Cargo configuration"))
+        : List.of();
   }
 }

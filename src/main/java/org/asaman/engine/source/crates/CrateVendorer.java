@@ -28,6 +28,7 @@ import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -137,7 +138,7 @@ public record CrateVendorer(
       throw AsamanException.badFile(
           request.displayName(),
           "has a Cargo.lock of its own, and the lock file adds another",
-          "run asaman lock again");
+          Hint.of("run asaman lock again"));
     }
   }
 
@@ -151,7 +152,7 @@ public record CrateVendorer(
             TomlTableReader.parse(
                 request.displayName() + ": " + path,
                 fileReader.read(path, sourceFileDigest(request, path)),
-                "tell the maintainers of the package"))
+                Hint.of("tell the maintainers of the package")))
         .toList();
   }
 
@@ -282,7 +283,9 @@ public record CrateVendorer(
             message,
             List.of(),
             "",
-            offlineLocation.isPresent() ? "run asaman bundle again" : "tell its maintainers"));
+            offlineLocation.isPresent()
+                ? Hint.of("run asaman bundle again")
+                : Hint.of("tell its maintainers")));
   }
 
   /// Unpacks a crate into the cache and returns the directory's digest. Adds the

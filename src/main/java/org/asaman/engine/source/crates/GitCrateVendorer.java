@@ -22,6 +22,7 @@ import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlValueFormatter;
@@ -46,7 +47,7 @@ record GitCrateVendorer(
             .collect(Collectors.groupingBy(GitCrate::commit, TreeMap::new, Collectors.toList()));
     if (cratesByCommit.size() > MAX_COMMITS) {
       throw AsamanException.badFile(
-          displayName, "has crates from more than " + MAX_COMMITS + " commits", "");
+          displayName, "has crates from more than " + MAX_COMMITS + " commits");
     }
     Set<String> configTables = new LinkedHashSet<>();
     cratesByCommit.forEach((commit, commitCrates) -> {
@@ -100,7 +101,7 @@ record GitCrateVendorer(
       throw AsamanException.badFile(
           firstCrate.remote(),
           "does not have the crates of Cargo.lock at " + firstCrate.commit(),
-          "tell the maintainers of the package");
+          Hint.of("tell the maintainers of the package"));
     }
     return treeStore.merge(commitTree, overlay.store(store));
   }
@@ -109,7 +110,7 @@ record GitCrateVendorer(
   /// manifest or an invalid one, such as a test fixture or template.
   private static String parseCrateName(String manifest) {
     return ExceptionTranslator.tryGet(() ->
-            TomlTableReader.parse(MANIFEST, manifest, "")
+            TomlTableReader.parse(MANIFEST, manifest)
                 .tableOrEmpty("package")
                 .optionalString("name")
                 .orElse(""))
@@ -125,7 +126,9 @@ record GitCrateVendorer(
     }
     if (offlineLocation.isPresent()) {
       throw AsamanException.badFile(
-          crate.remote(), "is not " + offlineLocation.get(), "a crate from git needs the network");
+          crate.remote(),
+          "is not " + offlineLocation.get(),
+          Hint.of("a crate from git needs the network"));
     }
 
     try (CachedGitClone repository =

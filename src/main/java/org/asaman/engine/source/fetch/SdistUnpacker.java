@@ -163,8 +163,7 @@ record SdistUnpacker(DiskCacheStore store, Function<ExtraSource, Digest> extraSo
     return new AsamanException(
         new Problem.BadFile(
             settingsFile,
-            description + " does not fit " + sdist.fileName() + ": " + cause.getMessage(),
-            ""),
+            description + " does not fit " + sdist.fileName() + ": " + cause.getMessage()),
         cause);
   }
 

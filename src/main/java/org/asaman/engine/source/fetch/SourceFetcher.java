@@ -32,6 +32,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -228,13 +229,15 @@ public record SourceFetcher(
           Problem.NotFound.missingSdist(
               line.target().toString(),
               "in this file",
-              "it lists only wheels; "
-                  + SdistFinder.onlyBinaryHint(
-                      line.project().map(ProjectName::value).orElse("NAME"))
-                  + ", or lock an sdist if there is one"
-                  + (line.origin().file().endsWith(".toml")
-                      ? " (pip lock needs --no-binary :all:)"
-                      : "")));
+              Hint.of(
+                  "it lists only wheels; "
+                      + SdistFinder.onlyBinaryHint(
+                              line.project().map(ProjectName::value).orElse("NAME"))
+                          .oneLine()
+                      + ", or lock an sdist if there is one"
+                      + (line.origin().file().endsWith(".toml")
+                          ? " (pip lock needs --no-binary :all:)"
+                          : ""))));
     }
     return switch (line.target()) {
       case RequirementTarget.Git _ -> throw new IllegalArgumentException("a commit is no sdist");
@@ -244,7 +247,7 @@ public record SourceFetcher(
           throw AsamanException.notFound(
               "an sdist or a pinned git commit of " + target,
               "in this file",
-              "lock one of these, or build its folder with asaman build FOLDER");
+              Hint.of("lock one of these, or build its folder with asaman build FOLDER"));
       case RequirementTarget.ArchivePath path -> importLocalFile(path.path(), line.hashes());
       case RequirementTarget.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());
@@ -308,7 +311,7 @@ public record SourceFetcher(
 
   private SdistFile importLocalFile(Path path, List<Hash> hashes) {
     if (!Files.isRegularFile(path)) {
-      throw AsamanException.badFile(path, "is not a file", "name an sdist");
+      throw AsamanException.badFile(path, "is not a file", Hint.of("name an sdist"));
     }
     Digest digest = FileDependentResultCache.put(path, store);
     if (!hashes.isEmpty()) {

@@ -3,6 +3,7 @@ package org.asaman.engine.source.fetch;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
@@ -221,10 +223,12 @@ public record SourcePackage(
     return isFolder() || kind == Kind.PROJECT_SDIST;
   }
 
-  /// Returns example TOML for an error message. It shows the user how to add `setting` for this
-  /// package.
-  public String settingSnippet(String setting) {
-    return config.file().formatHint(isFolder() ? "YOUR-PROJECT" : name.value(), setting);
+  /// Suggests settings for this package as "PURPOSE, add to FILE:", followed by the TOML to paste.
+  public Hint settingsHint(String purpose, Map<String, ?> settings) {
+    return config
+        .file()
+        .tableHint(
+            purpose, List.of("packages", isFolder() ? "YOUR-PROJECT" : name.value()), settings);
   }
 
   /// Returns the location of this package's settings as `[TABLE] of FILE`, for use in a message.

@@ -229,7 +229,7 @@ public final class CachedGitClone implements AutoCloseable {
   }
 
   AsamanException error(String message) {
-    return AsamanException.badFile(remote, message, "");
+    return AsamanException.badFile(remote, message);
   }
 
   @Override

@@ -78,7 +78,7 @@ public record GitCloneCache(
                   "copy");
       return store.commitFolder(scratch.resolve("copy"), CACHE_SECTION, cacheKey);
     } catch (IOException e) {
-      throw AsamanException.badFile(store.root(), "cannot be written", e, "");
+      throw AsamanException.badFile(store.root(), "cannot be written", e);
     }
   }
 

@@ -64,7 +64,7 @@ final class GitCommitExporter {
       try {
         write(entry);
       } catch (IOException e) {
-        throw AsamanException.badFile(entry.path(), "cannot be exported", e, "");
+        throw AsamanException.badFile(entry.path(), "cannot be exported", e);
       } catch (InvalidPathException _) {
         throw cloneForEntry.apply(entry).error("has an invalid name or link at " + entry.path());
       }

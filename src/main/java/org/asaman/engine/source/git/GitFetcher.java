@@ -25,6 +25,7 @@ import org.asaman.engine.host.files.PollingFileLocker;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Fetches git objects into a cached clone. Fetches into the same clone are serialized across
 /// threads and processes.
@@ -159,7 +160,7 @@ final class GitFetcher {
       return Optional.of(
           depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().stdout()));
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e, "");
+      throw AsamanException.badFile(folder, "cannot be written", e);
     }
   }
 
@@ -269,7 +270,7 @@ final class GitFetcher {
         removeLeftovers();
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e, "");
+      throw AsamanException.badFile(folder, "cannot be written", e);
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted while another process fetches " + remote);
     } finally {
@@ -297,7 +298,7 @@ final class GitFetcher {
     try (Stream<Path> packs = Files.list(folder.resolve(".git/objects/pack"))) {
       return packs.mapToLong(pack -> pack.toFile().length()).sum() > maxBytes;
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be read", e, "delete it");
+      throw AsamanException.badFile(folder, "cannot be read", e, Hint.of("delete it"));
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 
 /// The user's access tokens for git hosts, parsed from `ASAMAN_GIT_TOKENS`. All `server` parameters
@@ -25,7 +26,7 @@ final class GitHostTokens {
         throw new MachineSetupException(
             AsamanException.usage(
                 ENVIRONMENT_VARIABLE + " has an entry that is not HOST=TOKEN",
-                "write github.com=TOKEN, with spaces between the entries"));
+                Hint.of("write github.com=TOKEN, with spaces between the entries")));
       }
       String[] hostAndToken = entry.split("=", 2);
       // Skip empty tokens: CI expands a secret to an empty string if the job may not read it.

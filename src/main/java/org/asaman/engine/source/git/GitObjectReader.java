@@ -11,6 +11,7 @@ import org.apache.commons.io.IOUtils;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.jspecify.annotations.Nullable;
 
 /// Reads git objects through one long-running `git cat-file --batch` process.
@@ -61,7 +62,8 @@ final class GitObjectReader implements AutoCloseable {
       return CopyResult.COPIED;
     } catch (IOException e) {
       close();
-      throw AsamanException.badFile(git.folder(), "cannot be read", e, "delete it, and try again");
+      throw AsamanException.badFile(
+          git.folder(), "cannot be read", e, Hint.of("delete it, and try again"));
     }
   }
 

@@ -19,6 +19,7 @@ import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.source.git.GitServerResponse.Kind;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -110,7 +111,7 @@ final class GitRemoteClient implements AutoCloseable {
       try {
         session = new GitHttpSession(git);
       } catch (IOException e) {
-        throw AsamanException.badFile("git", "cannot be started", e, "");
+        throw AsamanException.badFile("git", "cannot be started", e);
       }
       sessionKey = key;
     }
@@ -218,7 +219,7 @@ final class GitRemoteClient implements AutoCloseable {
       throw AsamanException.badFile(
           remote,
           tokenForbidden ? "refuses the token (status 403)" : "does not exist, or needs a login",
-          tokenForbidden ? "check what the token may read" : "");
+          Hint.onlyIf(tokenForbidden, "check what the token may read"));
     }
     sharedState.rateLimitingServers.add(serverUrl());
     return hasToken() && isKnownPublic();
@@ -230,7 +231,7 @@ final class GitRemoteClient implements AutoCloseable {
     if (withToken && response.kind() == Kind.UNAUTHORIZED) {
       throw rateLimiter.giveUp(
           AsamanException.badFile(
-              host, "refuses the token", "check " + GitHostTokens.ENVIRONMENT_VARIABLE));
+              host, "refuses the token", Hint.of("check " + GitHostTokens.ENVIRONMENT_VARIABLE)));
     }
     if (previousPauses == MAX_RETRIES
         || !rateLimiter.tryPause(previousPauses, response.retryAfter())) {
@@ -239,9 +240,10 @@ final class GitRemoteClient implements AutoCloseable {
               host,
               "is limiting git requests from this machine",
               sharedState.tokens.hasToken(serverUrl())
-                  ? "try again later; what was fetched is kept"
-                  : "set %s to %s=TOKEN, or try again later"
-                      .formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host)));
+                  ? Hint.of("try again later; what was fetched is kept")
+                  : Hint.of(
+                      "set %s to %s=TOKEN, or try again later"
+                          .formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host))));
     }
   }
 
@@ -379,8 +381,8 @@ final class GitRemoteClient implements AutoCloseable {
             .map(url -> url.replaceFirst("\\?.*", ""))
             .filter(url -> url.endsWith(suffix))
             .map(url -> url.substring(0, url.length() - suffix.length()))
-            .orElseThrow(() ->
-                AsamanException.badFile(remote, "redirects to a page that is no repository", ""));
+            .orElseThrow(
+                () -> AsamanException.badFile(remote, "redirects to a page that is no repository"));
     String server = serverUrl();
     String target = location.matches("/[^/].*") ? server + location.substring(1) : location;
     if (target.startsWith(server)) {
@@ -399,8 +401,7 @@ final class GitRemoteClient implements AutoCloseable {
           remote,
           "redirects to "
               + GitRemote.withoutCredentials(target)
-              + ", which is not on a known code host",
-          "");
+              + ", which is not on a known code host");
     }
     // The user's `insteadOf` rules already produced this server's URL. Map the URL to itself, so
     // that git does not rewrite it a second time.

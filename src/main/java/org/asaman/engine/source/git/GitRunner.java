@@ -27,6 +27,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 
 /// Runs git with hooks, filters and prompts disabled. Limits git's run time, output size and number
@@ -192,8 +193,9 @@ public record GitRunner(
     Path executable =
         ExecutableSearchPath.of(environment)
             .find("git")
-            .orElseThrow(
-                () -> AsamanException.badFile("git", "not found", "install it, or add it to PATH"));
+            .orElseThrow(() ->
+                AsamanException.badFile(
+                    "git", "not found", Hint.of("install it, or add it to PATH")));
     // Disable hooks by pointing core.hooksPath at a regular file, which cannot contain any.
     List<String> command =
         new ArrayList<>(
@@ -258,7 +260,7 @@ public record GitRunner(
   }
 
   private static Problem toProblem(Object subject, String reason) {
-    return new Problem.BadFile(subject.toString(), "git failed: " + reason, "");
+    return new Problem.BadFile(subject.toString(), "git failed: " + reason);
   }
 
   @Override

@@ -156,7 +156,7 @@ final class LazyGitCommitTree implements GitCommitTree {
                 .resolveSubmodule(repository.remote(), url)
                 .orElseThrow(() ->
                     AsamanException.badFile(
-                        GitRemote.fromPackage(url), "is not on a known code host", "")));
+                        GitRemote.fromPackage(url), "is not on a known code host")));
     return new RepositoryRoot(
         submoduleClone, gitlink.path(), submoduleClone.fetchPinnedCommit(gitlink.id()).treeId());
   }

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectRootFinder;
@@ -132,9 +133,10 @@ public record LocalGitRevision(GitRunner git, String commit) {
         git.run("rev-parse", "--is-shallow-repository").equals("true")
             ? new Problem.Usage(
                 "this shallow clone lacks '" + revision + "'",
-                "run git fetch --depth=1 origin BRANCH-OR-COMMIT, and name FETCH_HEAD")
+                Hint.of("run git fetch --depth=1 origin BRANCH-OR-COMMIT, and name FETCH_HEAD"))
             : new Problem.Usage(
-                "git does not know '" + revision + "'", "check the name, or run git fetch"));
+                "git does not know '" + revision + "'",
+                Hint.of("check the name, or run git fetch")));
   }
 
   /// Extracts files from this commit into `targetRoot`. Skips missing files, and symlinks that

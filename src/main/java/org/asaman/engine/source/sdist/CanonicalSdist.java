@@ -66,7 +66,7 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
       return new CanonicalSdist(
           file, digest, identical ? List.of() : members.describeChanges(epochSecond));
     } catch (IOException e) {
-      throw AsamanException.badFile(file, "cannot be written", e, "");
+      throw AsamanException.badFile(file, "cannot be written", e);
     }
   }
 

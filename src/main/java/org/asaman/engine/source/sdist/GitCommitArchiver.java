@@ -67,7 +67,7 @@ public record GitCommitArchiver(long epochSecond, Predicate<Path> excludedFolder
           out, collectMembers(project), outputFolder.resolve("members"), epochSecond);
       return archive;
     } catch (IOException e) {
-      throw AsamanException.badFile(project, "cannot be read as a project", e, "");
+      throw AsamanException.badFile(project, "cannot be read as a project", e);
     }
   }
 

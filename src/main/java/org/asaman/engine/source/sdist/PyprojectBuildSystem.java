@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -94,13 +95,14 @@ public record PyprojectBuildSystem(
     try {
       ByteBuffer bytes = ByteBuffer.wrap(store.read(file));
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-      return parse(TomlTableReader.parse(PYPROJECT, text, ""));
+      return parse(TomlTableReader.parse(PYPROJECT, text));
     } catch (CharacterCodingException _) {
       throw AsamanException.badArchive(archiveName, PYPROJECT, "is not UTF-8");
     } catch (AsamanException e) {
       throw e.problem()
-              instanceof Problem.InvalidInput(var _, int line, int column, String message, var _)
-          ? AsamanException.badArchive(archiveName, PYPROJECT + ":" + line + ":" + column, message)
+              instanceof Problem.InvalidInput(var _, int line, int column, Message message)
+          ? AsamanException.badArchive(
+              archiveName, PYPROJECT + ":" + line + ":" + column, message.withoutHints().oneLine())
           : e;
     }
   }
@@ -110,16 +112,16 @@ public record PyprojectBuildSystem(
       return LEGACY;
     }
     TomlTableReader table = toml.table("build-system");
-    table.rejectUnknownKeys(ALLOWED_KEYS, "");
+    table.rejectUnknownKeys(ALLOWED_KEYS);
     if (!table.has("requires")) {
-      throw table.error("requires", "[build-system] has no 'requires'", "");
+      throw table.error("requires", "[build-system] has no 'requires'");
     }
     List<Requirement> _ = table.parseEach("requires", Requirement::parse);
     List<String> requires = table.strings("requires");
     List<String> backendPath = parseBackendPath(table);
     if (!table.has("build-backend")) {
       if (!backendPath.isEmpty()) {
-        throw table.error("backend-path", "backend-path needs a build-backend", "");
+        throw table.error("backend-path", "backend-path needs a build-backend");
       }
       return new PyprojectBuildSystem(
           requires, LEGACY.backend(), List.of(), /* canonical= */ false);
@@ -143,12 +145,10 @@ public record PyprojectBuildSystem(
             .filter(table -> table.has("backend"))
             .orElseThrow(() ->
                 toml.error(
-                    "tool",
-                    "[tool.asaman] has no 'backend', which " + ASAMAN_BACKEND + " calls",
-                    ""));
+                    "tool", "[tool.asaman] has no 'backend', which " + ASAMAN_BACKEND + " calls"));
     String backend = parseBackend(settings, "backend");
     if (backend.equals(ASAMAN_BACKEND)) {
-      throw settings.error("backend", "backend is not the name of another backend", "");
+      throw settings.error("backend", "backend is not the name of another backend");
     }
     return new PyprojectBuildSystem(
         requires.stream()
@@ -162,7 +162,7 @@ public record PyprojectBuildSystem(
   private static String parseBackend(TomlTableReader table, String key) {
     String name = table.string(key);
     if (!name.matches("[\\p{L}_][\\p{L}\\p{N}_.]*(:[\\p{L}_][\\p{L}\\p{N}_.]*)?")) {
-      throw table.error(key, "'" + name + "' is not a build backend", "");
+      throw table.error(key, "'" + name + "' is not a build backend");
     }
     return name;
   }
@@ -171,8 +171,7 @@ public record PyprojectBuildSystem(
     List<String> paths = table.strings("backend-path");
     for (String path : paths) {
       if (path.matches("(?s)/.*|.*[\\\\\0].*") || List.of(path.split("/", -1)).contains("..")) {
-        throw table.error(
-            "backend-path", "backend-path '" + path + "' leads out of the source", "");
+        throw table.error("backend-path", "backend-path '" + path + "' leads out of the source");
       }
     }
     return paths;

@@ -23,6 +23,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.PortablePath;
 
 /// Unpacks each conda package into its own cache folder, which all toolchains share.
@@ -111,7 +112,8 @@ record CondaPackageCache(
       store.putValue(cacheKey(pkg), tree);
       return tree;
     } catch (IOException e) {
-      throw AsamanException.badFile(pkg.fileName(), "cannot be unpacked", e, "check the disk");
+      throw AsamanException.badFile(
+          pkg.fileName(), "cannot be unpacked", e, Hint.of("check the disk"));
     }
   }
 

@@ -17,6 +17,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Downloads and unpacks uncached conda packages concurrently, each at most once.
@@ -86,8 +87,7 @@ final class CondaPackageDownloader {
           if (newPackages.contains(pkg)) {
             download(pkg);
             if (pendingDownloads.decrementAndGet() == 0) {
-              listener.onEvent(
-                  new ProgressEvent.VerboseMessage("unpacking " + describe(spec, newPackages)));
+              listener.verbose("unpacking " + describe(spec, newPackages));
             }
           }
           return unpackOnce.apply(pkg);
@@ -177,7 +177,8 @@ final class CondaPackageDownloader {
 
   void requireNetwork(String description) {
     if (offlineSource.isPresent()) {
-      throw AsamanException.notFound(description, offlineSource.get(), "run asaman bundle again");
+      throw AsamanException.notFound(
+          description, offlineSource.get(), Hint.of("run asaman bundle again"));
     }
   }
 }

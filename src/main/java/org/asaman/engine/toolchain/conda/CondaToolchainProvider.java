@@ -37,6 +37,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -73,7 +74,7 @@ public final class CondaToolchainProvider {
     AsamanException.throwUsageIf(
         !LinuxTargetPlatform.BUILD_HOST.isCurrent(),
         "pinned toolchains and hermetic builds work on x86-64 Linux only",
-        "use the compilers of this machine, or --root");
+        Hint.of("use the compilers of this machine, or --root"));
     this.store = store;
     this.client = client;
     this.offlineSource = offlineSource;
@@ -647,11 +648,14 @@ public final class CondaToolchainProvider {
       return result;
     } catch (AsamanException e) {
       if (e.problem()
-              instanceof Problem.NotFound(String description, String location, String hint, _)
+              instanceof Problem.NotFound(String description, String location, List<Hint> hints, _)
           && arguments.stream().anyMatch(item -> item.startsWith(CUTOFF_PREFIX))) {
         throw new AsamanException(
             new Problem.NotFound(
-                description, location + describeCutoff(), "allow a later date, or " + hint),
+                description,
+                location + describeCutoff(),
+                Stream.concat(Stream.of(Hint.of("allow a later date")), hints.stream())
+                    .toArray(Hint[]::new)),
             e);
       }
       throw e;
@@ -666,7 +670,7 @@ public final class CondaToolchainProvider {
           new Problem.IndexFailed(
               client.redactedLocation(),
               "lists an unusable package: " + e.getMessage(),
-              "choose other versions, or another --toolchain-mirror"),
+              Hint.of("choose other versions, or another --toolchain-mirror")),
           e);
     }
   }

@@ -14,6 +14,7 @@ import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// A set of compilers that is unpacked in the cache, ready for use in a sandboxed build.
 public final class InstalledToolchain implements LazyBuildInputDirectory {
@@ -83,7 +84,10 @@ public final class InstalledToolchain implements LazyBuildInputDirectory {
           .put(folder, directory.hash(), digestsByPath);
     } catch (IOException e) {
       throw AsamanException.badFile(
-          store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");
+          store.root(),
+          "cannot hold the toolchain",
+          e,
+          Hint.of("choose another folder with --cache-dir"));
     }
   }
 }

@@ -31,6 +31,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -146,7 +147,7 @@ public final class RattlerCondaClient {
                     new Problem.BadTool(
                         WHEEL_FILE_NAME,
                         "is needed for toolchains, and your index does not have it",
-                        "name an index that has it with --with-index URL")));
+                        Hint.of("name an index that has it with --with-index URL"))));
     return index.download(file, List.of(Hash.sha256(WHEEL_DIGEST.hash())), store);
   }
 
@@ -181,7 +182,7 @@ public final class RattlerCondaClient {
     } catch (IOException e) {
       throw new AsamanException(
           new Problem.BadTool(
-              "py-rattler", "failed (" + e.getMessage() + ")", "run the command again"),
+              "py-rattler", "failed (" + e.getMessage() + ")", Hint.of("run the command again")),
           e);
     } catch (InterruptedException _) {
       throw ParallelTasks.cancelled("interrupted while py-rattler was running");
@@ -208,17 +209,17 @@ public final class RattlerCondaClient {
           new Problem.BadFile(
               redactedLocation(),
               "no longer lists a package that your lock pins" + reason,
-              "run asaman lock --upgrade");
+              Hint.of("run asaman lock --upgrade"));
       case NO_SOLUTION ->
           new Problem.NotFound(
               "a toolchain with these versions",
               "in " + redactedLocation() + reason,
-              "choose other versions, or another --toolchain-mirror");
+              Hint.of("choose other versions, or another --toolchain-mirror"));
       case FAILED, DONE ->
           new Problem.IndexFailed(
               redactedLocation(),
               "cannot be read" + reason,
-              "check your network and --toolchain-mirror");
+              Hint.of("check your network and --toolchain-mirror"));
     };
   }
 
@@ -266,7 +267,8 @@ public final class RattlerCondaClient {
         Files.copy(zip.getInputStream(entry), libraryFolder.prepareFile(entry.getName()));
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(libraryFolder.path(), "cannot be written", e, "check the disk");
+      throw AsamanException.badFile(
+          libraryFolder.path(), "cannot be written", e, Hint.of("check the disk"));
     }
     return List.of(
         python,
@@ -309,6 +311,6 @@ public final class RattlerCondaClient {
                     "needs CPython 3."
                         + MIN_PYTHON_MINOR
                         + " or newer (not free-threaded) on this machine to fetch toolchains",
-                    "install it with your system's package manager")));
+                    Hint.of("install it with your system's package manager"))));
   }
 }

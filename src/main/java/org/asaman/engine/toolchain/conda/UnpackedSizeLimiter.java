@@ -8,6 +8,7 @@ import java.util.LongSummaryStatistics;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 
 /// Limits the unpacked size of a toolchain's conda packages, both per package and in total.
 final class UnpackedSizeLimiter {
@@ -42,7 +43,7 @@ final class UnpackedSizeLimiter {
           pkg.fileName(),
           "unpacks to too much: a package may have %d GiB in %d files, and a toolchain %d GiB"
               .formatted(MAX_PACKAGE_BYTES >> 30, MAX_PACKAGE_FILES, MAX_TOOLCHAIN_BYTES >> 30),
-          "pin other packages");
+          Hint.of("pin other packages"));
     }
     return fileSizes.getSum();
   }

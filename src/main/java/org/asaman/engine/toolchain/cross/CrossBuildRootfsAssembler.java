@@ -12,6 +12,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Assembles the `/usr` folder for cross-compiling Arm wheels on x86-64. The folder mixes conda
@@ -93,7 +94,7 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
             AsamanException.badFile(
                 "the hermetic lock",
                 "has no program " + name + ", which builds for " + target + " need",
-                "renew it with asaman lock --upgrade"));
+                Hint.of("renew it with asaman lock --upgrade")));
   }
 
   /// Hides the x86-64 headers and libraries, so that the Arm cross-compiler cannot pick them up.

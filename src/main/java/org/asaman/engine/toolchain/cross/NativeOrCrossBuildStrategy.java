@@ -11,6 +11,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.OnlyBinaryOptionValue;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 
@@ -110,7 +111,7 @@ public interface NativeOrCrossBuildStrategy {
   }
 
   /// Returns the hint shown after a failed build: use the published wheel with `--only-binary`.
-  default String onlyBinaryHint(ProjectName project) {
+  default Hint onlyBinaryHint(ProjectName project) {
     return SdistFinder.onlyBinaryHint(onlyBinary(project).toString());
   }
 

@@ -24,6 +24,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.cross.NativeOrCrossBuildStrategy;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Version;
@@ -196,7 +197,7 @@ public record CondaDependencyResolver(
       List<Version> availableVersions =
           toolchainProvider.listVersions(library, sharedToolchain.spec().platform());
       if (!availableVersions.contains(version)) {
-        String onlyBinaryHint = strategy.onlyBinaryHint(source.name());
+        Hint onlyBinaryHint = strategy.onlyBinaryHint(source.name());
         return Optional.of(
             new Problem.BuildFailed(
                 source.subject(),
@@ -211,8 +212,12 @@ public record CondaDependencyResolver(
                 "",
                 availableVersions.isEmpty()
                     ? onlyBinaryHint
-                    : "its newest is %s, so lock that version of %s, or %s"
-                        .formatted(availableVersions.getLast(), source.name(), onlyBinaryHint)));
+                    : Hint.of(
+                        "its newest is %s, so lock that version of %s, or %s"
+                            .formatted(
+                                availableVersions.getLast(),
+                                source.name(),
+                                onlyBinaryHint.oneLine()))));
       }
     }
     return Optional.empty();
@@ -232,10 +237,11 @@ public record CondaDependencyResolver(
     }
   }
 
-  private static String librariesSettingHint(SourcePackage source) {
-    return "correct the setting 'libraries' in "
-        + source.settingsLocation()
-        + ", where \"!NAME\" leaves one out";
+  private static Hint librariesSettingHint(SourcePackage source) {
+    return Hint.of(
+        "correct the setting 'libraries' in "
+            + source.settingsLocation()
+            + ", where \"!NAME\" leaves one out");
   }
 
   private void reportSolution(
@@ -243,22 +249,21 @@ public record CondaDependencyResolver(
       CondaSolverResult solution,
       CondaLibraryConsistencyCheck libraryCheck,
       List<CondaRequirement> libraries) {
-    String hint = "; if the build fails, set 'libraries' in " + source.settingsLocation();
+    Hint hint = Hint.of("if the build fails, set 'libraries' in " + source.settingsLocation());
     solution
         .relaxedRequirements()
         .forEach(constraint ->
             warnLowPriority(
                 source,
-                "nothing fits the bound '"
-                    + constraint
-                    + "', so asaman takes another version"
-                    + hint));
+                "nothing fits the bound '" + constraint + "', so asaman takes another version",
+                hint));
     solution
         .droppedNames()
         .forEach(name ->
             warnLowPriority(
                 source,
-                "conda-forge has no " + name + " that fits, so asaman leaves it out" + hint));
+                "conda-forge has no " + name + " that fits, so asaman leaves it out",
+                hint));
     libraries.stream()
         .filter(library -> library.kind() == CondaRequirement.Kind.GUESSED)
         .flatMap(library ->
@@ -270,21 +275,19 @@ public record CondaDependencyResolver(
                             pin.name().equals(name) && !sharedToolchain.packages().contains(pin)))
                 .limit(1))
         .forEach(name ->
-            listener.onEvent(
-                new ProgressEvent.VerboseMessage(
-                    source.subject()
-                        + ": takes conda-forge's "
-                        + name
-                        + ", as its build names such a library")));
+            listener.verbose(
+                source.subject()
+                    + ": takes conda-forge's "
+                    + name
+                    + ", as its build names such a library"));
     List<String> missingModules = libraryCheck.findMissingModules(libraries);
     if (!missingModules.isEmpty()) {
-      listener.onEvent(
-          new ProgressEvent.VerboseMessage(
-              source.subject()
-                  + ": pkg-config will not find "
-                  + ProblemFormatter.abbreviateList(missingModules, 5)
-                  + ", which its libraries require"
-                  + hint));
+      listener.verbose(
+          source.subject()
+              + ": pkg-config will not find "
+              + ProblemFormatter.abbreviateList(missingModules, 5)
+              + ", which its libraries require",
+          hint);
     }
     for (CondaSolverResult.HeldBackPackage heldBack : solution.heldBack()) {
       String cause = heldBack.describeCause(libraries);
@@ -294,14 +297,10 @@ public record CondaDependencyResolver(
                   && libraryCheck.hasSharedLibrary(pkg)
                   && !sharedToolchain.packages().contains(pkg))
           .forEach(pkg ->
-              listener.onEvent(
-                  new ProgressEvent.VerboseMessage(
-                      "%s: its library %s is held behind %s, as %s"
-                          .formatted(
-                              source.subject(),
-                              pkg.displayName(),
-                              heldBack.newestVersion(),
-                              cause))));
+              listener.verbose(
+                  "%s: its library %s is held behind %s, as %s"
+                      .formatted(
+                          source.subject(), pkg.displayName(), heldBack.newestVersion(), cause)));
     }
   }
 
@@ -311,9 +310,9 @@ public record CondaDependencyResolver(
 
   /// Reports a minor warning that may help to diagnose a failed build. `asaman sync` hides it
   /// unless `--verbose` is set.
-  private void warnLowPriority(SourcePackage source, String message) {
+  private void warnLowPriority(SourcePackage source, String message, Hint hint) {
     listener.onEvent(
         new ProgressEvent.VerboseMessage(
-            new ProgressEvent.Warning(source.subject() + ": " + message)));
+            new ProgressEvent.Warning(source.subject() + ": " + message, hint)));
   }
 }

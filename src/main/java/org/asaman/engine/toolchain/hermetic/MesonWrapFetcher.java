@@ -106,8 +106,7 @@ public record MesonWrapFetcher(
             download.name(),
             allowedHosts == AllowedHosts.ANY
                 ? "has no http or https address"
-                : "has no address on WrapDB or a public code host",
-            "");
+                : "has no address on WrapDB or a public code host");
     for (String url : download.urls()) {
       try {
         return new MesonWrapArchive(

@@ -179,7 +179,7 @@ public final class NativeDependencyScanner {
 
   public TomlTableReader readPyproject() {
     return TomlTableReader.parse(
-        source.subject() + ": pyproject.toml", readProjectFile("pyproject.toml"), "");
+        source.subject() + ": pyproject.toml", readProjectFile("pyproject.toml"));
   }
 
   private boolean hasBuildRequirement(String namePart) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.resource.ClasspathResources;
 
 /// Finds the OS package that provides a header, library or program. After a failed build, asaman
@@ -122,48 +123,52 @@ public record DistroPackageLookup(Optional<Distribution> distribution) {
   }
 
   /// Returns a hint on how to get a newer Rust version.
-  public String rustUpgradeHint(String version) {
+  public Hint rustUpgradeHint(String version) {
     return equals(CONDA_FORGE)
-        ? "pin it with asaman lock --upgrade; if conda-forge or your mirror has no newer one, take an older release of this package"
-        : "add --toolchain rust="
-            + version
-            + " to asaman build or asaman lock, "
-            + (distribution.equals(Optional.of(Distribution.DEBIAN))
-                ? "apt install rustc-web cargo-web, or use rustup"
-                : "or use rustup");
+        ? Hint.of(
+            "pin it with asaman lock --upgrade; if conda-forge or your mirror has no newer one, take an older release of this package")
+        : Hint.of(
+            "add --toolchain rust="
+                + version
+                + " to asaman build or asaman lock, "
+                + (distribution.equals(Optional.of(Distribution.DEBIAN))
+                    ? "apt install rustc-web cargo-web, or use rustup"
+                    : "or use rustup"));
   }
 
   /// Returns a hint for a build whose wheel lacks an extension module.
-  public String missingExtensionHint(String settingsTable) {
+  public Hint missingExtensionHint(String settingsTable) {
     return equals(CONDA_FORGE)
-        ? "set libraries or environment in " + settingsTable
-        : "run asaman lock --hermetic and build again";
+        ? Hint.of("set libraries or environment in " + settingsTable)
+        : Hint.of("run asaman lock --hermetic and build again");
   }
 
   /// Returns a hint on how to install a missing header, library or program.
-  public String installHint(Kind kind, String name) {
+  public Hint installHint(Kind kind, String name) {
     String description = kind.describe(name);
 
-    return distribution
-        .flatMap(distro ->
-            findPackage(distro, kind, name).map(packageName -> distro.installCommand + packageName))
-        .map(command ->
-            "it needs "
-                + description
-                + (findPackage(Distribution.CONDA_FORGE, kind, name).isPresent()
-                    ? "; get it with asaman lock --hermetic, or run"
-                    : "")
-                + ": "
-                + command)
-        .orElse(
-            kind == Kind.PROGRAM
-                ? "install " + description + " so that it is on PATH"
-                : "install the development package "
-                    + (kind == Kind.HEADER ? "that has " : "of ")
+    return Hint.of(
+        distribution
+            .flatMap(distro ->
+                findPackage(distro, kind, name)
+                    .map(packageName -> distro.installCommand + packageName))
+            .map(command ->
+                "it needs "
                     + description
-                    + (kind == Kind.HEADER
-                        ? "; if it is the project's own, its source distribution lacks it (MANIFEST.in)"
-                        : ""));
+                    + (findPackage(Distribution.CONDA_FORGE, kind, name).isPresent()
+                        ? "; get it with asaman lock --hermetic, or run"
+                        : "")
+                    + ": "
+                    + command)
+            .orElse(
+                kind == Kind.PROGRAM
+                    ? "install " + description + " so that it is on PATH"
+                    : "install the development package "
+                        + (kind == Kind.HEADER ? "that has " : "of ")
+                        + description
+                        + (kind == Kind.HEADER
+                            ? "; if it is the project's own, its source distribution lacks it (MANIFEST.in)"
+                            : "")));
   }
 
   /// Returns the conda-forge package that provides a header, library or program.

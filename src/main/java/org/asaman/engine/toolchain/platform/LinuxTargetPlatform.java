@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.formats.problem.Hint;
 
 /// An OS and CPU architecture that asaman can build wheels for with conda-forge's compilers.
 /// Python, Java, conda and GCC each have their own name for the platform.
@@ -17,8 +18,8 @@ public enum LinuxTargetPlatform {
   public static final LinuxTargetPlatform BUILD_HOST = LINUX_X86_64;
 
   /// The hint shown when a `--hermetic` build is requested on a machine other than x86-64 Linux.
-  public static final String BUILD_IN_CI_HINT =
-      "let CI build the wheels: see docs/ci.md#complete-a-pull-request";
+  public static final Hint BUILD_IN_CI_HINT =
+      Hint.of("let CI build the wheels: see docs/ci.md#complete-a-pull-request");
 
   public static final String UNSUPPORTED_HOST_MESSAGE =
       "hermetic builds need x86-64 Linux, and this is "

@@ -11,6 +11,7 @@ import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelTag;
 
@@ -162,7 +163,7 @@ public record PythonInterpreter(
   }
 
   /// Creates an error that tells the user why this interpreter cannot be used.
-  public AsamanException unsuitableError(String message, String hint) {
-    return new AsamanException(new Problem.BadInterpreter(executable.toString(), message, hint));
+  public AsamanException unsuitableError(String message, Hint... hints) {
+    return new AsamanException(new Problem.BadInterpreter(executable.toString(), message, hints));
   }
 }

@@ -21,6 +21,7 @@ import org.asaman.engine.host.process.ProgramRunner;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.resource.ClasspathResources;
@@ -38,7 +39,7 @@ record PythonInterpreterInspector(
     ProgramRunner programRunner,
     PythonLdLibraryPath libraryPath) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String HINT = "pass a Python 3.8 or newer with --python";
+  private static final Hint HINT = Hint.of("pass a Python 3.8 or newer with --python");
   private static final int EXIT_COMMAND_NOT_FOUND = 127;
   private static final int MAX_MESSAGE_LENGTH = 200;
   private static final JsonMapper JSON = JsonMapper.shared();

@@ -18,6 +18,7 @@ import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
@@ -70,7 +71,7 @@ public final class VirtualEnvironment {
                   AsamanException.badFile(
                       root.resolve(CONFIG),
                       "names no version of Python",
-                      "make the environment again"));
+                      Hint.of("make the environment again")));
       return new VirtualEnvironment(
           root, python.minor(), List.of("Lib/site-packages/", "lib/site-packages/"));
     }
@@ -79,14 +80,16 @@ public final class VirtualEnvironment {
         .forEach(folder -> versions.add(String.valueOf(folder.getFileName())));
     if (versions.size() > 1) {
       throw AsamanException.badFile(
-          root, "has several folders lib/python*", "remove those that its Python does not use");
+          root,
+          "has several folders lib/python*",
+          Hint.of("remove those that its Python does not use"));
     }
     String version =
         versions.stream()
             .filter(name -> Files.isDirectory(root.resolve("lib", name, "site-packages")))
             .findFirst()
-            .orElseThrow(() ->
-                AsamanException.badFile(root, "is a virtual environment without packages", ""));
+            .orElseThrow(
+                () -> AsamanException.badFile(root, "is a virtual environment without packages"));
     return new VirtualEnvironment(
         root,
         version.replace("python", ""),

@@ -26,7 +26,7 @@ record HostedWheel(
       store.materialize(digest, file);
       return new HostedWheel(name, file, digest, WheelFacts.of(file), refusal(file, name));
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be used", e, "");
+      throw AsamanException.badFile(folder, "cannot be used", e);
     } catch (AsamanException e) {
       throw new AsamanException(named(e.problem(), name), e);
     }

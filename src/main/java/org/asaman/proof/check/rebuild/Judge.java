@@ -53,7 +53,7 @@ record Judge(
             result, file, new WheelPair(hosted.name(), published, rebuilt, sdist, source), proves);
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be used", e, "");
+      throw AsamanException.badFile(folder, "cannot be used", e);
     } finally {
       store.deleteTempFolder(folder);
     }

@@ -10,6 +10,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -51,7 +52,8 @@ public final class Pythons {
                         && tag.platform().contains(system.replaceFirst("-.*", ""))))
             .toList();
     if (ours.isEmpty()) {
-      throw missing(wheel.fileName(), "is for another system", "verify it on such a machine");
+      throw missing(
+          wheel.fileName(), "is for another system", Hint.of("verify it on such a machine"));
     }
     List<String> versions =
         ours.stream()
@@ -63,12 +65,12 @@ public final class Pythons {
       throw missing(
           "Python " + versions.getFirst(),
           "is what the wheel was built for, and was not found",
-          "pass its path with --python");
+          Hint.of("pass its path with --python"));
     }
   }
 
-  static AsamanException missing(String what, String why, String hint) {
-    return new AsamanException(new Problem.BadInterpreter(what, why, hint));
+  static AsamanException missing(String what, String why, Hint... hints) {
+    return new AsamanException(new Problem.BadInterpreter(what, why, hints));
   }
 
   /// All minor versions that may have built something at a moment, the likeliest first: the

@@ -26,6 +26,7 @@ import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
@@ -67,7 +68,7 @@ record RecipeSearch(
                 Pythons.missing(
                     "Python " + recipe.pythonMinor(),
                     "is what " + byRecipe.file() + " builds with, and is not here",
-                    "pass its path with --python"));
+                    Hint.of("pass its path with --python")));
     Optional<String> root = builds.rootfs().map(folder -> folder.digest().toString());
     if (!recipe.root().equals(root)) {
       String wanted =
@@ -75,7 +76,8 @@ record RecipeSearch(
               .root()
               .map(digest -> "the root file system " + digest)
               .orElse("no root file system");
-      String hint = recipe.root().isPresent() ? "name it with --root" : "leave --root out";
+      Hint hint =
+          recipe.root().isPresent() ? Hint.of("name it with --root") : Hint.of("leave --root out");
       throw AsamanException.badFile(byRecipe.file(), "builds in " + wanted, hint);
     }
     return new Rebuild(recipe, task.judge().judge(task.build(builds, byRecipe)), List.of());
@@ -173,7 +175,7 @@ record RecipeSearch(
           new Problem.UnresolvedBuildRequirements(
               task.source().subject(),
               List.of("it needs Python " + requiresPython.orElse("")),
-              "pass its path with --python"));
+              Hint.of("pass its path with --python")));
     }
     return likeliest;
   }

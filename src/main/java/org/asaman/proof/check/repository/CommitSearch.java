@@ -16,6 +16,7 @@ import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.proof.check.repository.Overlap.Score;
 import org.asaman.proof.check.repository.ReleaseTags.Prefix;
 
@@ -93,7 +94,7 @@ record CommitSearch(
       throw AsamanException.badFile(
           copy.remote(),
           "is a shallow clone, in which no branch reaches the tag " + tagged.tag().orElseThrow(),
-          "run git fetch --unshallow there");
+          Hint.of("run git fetch --unshallow there"));
     }
     return branch;
   }

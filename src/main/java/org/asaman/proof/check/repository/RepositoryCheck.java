@@ -22,6 +22,7 @@ import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -73,7 +74,7 @@ public final class RepositoryCheck {
 
     if (ExecutableSearchPath.of(environment).find("git").isEmpty()) {
       throw new MachineSetupException(
-          AsamanException.badFile("git", "not found", "install it, or add it to PATH"));
+          AsamanException.badFile("git", "not found", Hint.of("install it, or add it to PATH")));
     }
     this.index = index;
     this.config = config;

@@ -61,7 +61,7 @@ record CommitBuild(
         failed(e);
       }
     } catch (IOException e) {
-      throw AsamanException.badFile(work, "cannot be written", e, "");
+      throw AsamanException.badFile(work, "cannot be written", e);
     } finally {
       builds.store().deleteTempFolder(work);
     }

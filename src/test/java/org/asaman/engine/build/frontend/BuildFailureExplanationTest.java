@@ -7,6 +7,7 @@ import java.util.Map;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,7 @@ final class BuildFailureExplanationTest {
       DistroPackageLookup.fromOsRelease("PRETTY_NAME=\"x\"\nID=debian\nVERSION_ID=\"12\"\n");
 
   private static String hintFor(String log) {
-    return explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().text();
+    return Hint.join(explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().hints());
   }
 
   private static BuildFailureExplanation explain(
@@ -44,7 +45,7 @@ final class BuildFailureExplanationTest {
             DEBIAN,
             BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).last().asString().contains("zlib.h");
-    assertThat(explanation.hint().text())
+    assertThat(Hint.join(explanation.hint().hints()))
         .isEqualTo(
             "it needs the header zlib.h; get it with asaman lock --hermetic, or run: apt install zlib1g-dev");
   }
@@ -64,12 +65,13 @@ final class BuildFailureExplanationTest {
   void suggestsInstallCommandForEachDistro(String osRelease, String installCommand) {
     DistroPackageLookup distro = DistroPackageLookup.fromOsRelease(osRelease.replace("\\n", "\n"));
     assertThat(
-            explain(
-                    "fatal error: ffi.h: No such file or directory",
-                    distro,
-                    BuildToolSource.PACKAGE)
-                .hint()
-                .text())
+            Hint.join(
+                explain(
+                        "fatal error: ffi.h: No such file or directory",
+                        distro,
+                        BuildToolSource.PACKAGE)
+                    .hint()
+                    .hints()))
         .isEqualTo(
             "it needs the header ffi.h; get it with asaman lock --hermetic, or run: "
                 + installCommand);
@@ -78,12 +80,13 @@ final class BuildFailureExplanationTest {
   @Test
   void givesGenericHintForUnknownDistroOrHeader() {
     assertThat(
-            explain(
-                    "fatal error: ffi.h: No such file or directory",
-                    DistroPackageLookup.fromOsRelease("ID=nixos"),
-                    BuildToolSource.PACKAGE)
-                .hint()
-                .text())
+            Hint.join(
+                explain(
+                        "fatal error: ffi.h: No such file or directory",
+                        DistroPackageLookup.fromOsRelease("ID=nixos"),
+                        BuildToolSource.PACKAGE)
+                    .hint()
+                    .hints()))
         .startsWith("install the development package that has the header ffi.h");
     assertThat(hintFor("fatal error: nobody/has/this.h: No such file or directory"))
         .startsWith("install the development package that has the header nobody/has/this.h");
@@ -150,12 +153,13 @@ final class BuildFailureExplanationTest {
   @Test
   void suggestsApacheDevPackageIfApxsCommandIsMissing() {
     assertThat(
-            explain(
-                    "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
-                    DistroPackageLookup.fromOsRelease("ID=debian"),
-                    BuildFixAdvisor.BuildToolSource.PACKAGE)
-                .hint()
-                .text())
+            Hint.join(
+                explain(
+                        "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
+                        DistroPackageLookup.fromOsRelease("ID=debian"),
+                        BuildFixAdvisor.BuildToolSource.PACKAGE)
+                    .hint()
+                    .hints()))
         .endsWith("apt install apache2-dev");
   }
 
@@ -171,9 +175,13 @@ final class BuildFailureExplanationTest {
         .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
         .contains("apt install rustc-web cargo-web");
     assertThat(
-            explain(log, DistroPackageLookup.fromOsRelease("ID=fedora"), BuildToolSource.PACKAGE)
-                .hint()
-                .text())
+            Hint.join(
+                explain(
+                        log,
+                        DistroPackageLookup.fromOsRelease("ID=fedora"),
+                        BuildToolSource.PACKAGE)
+                    .hint()
+                    .hints()))
         .doesNotContain("apt");
     assertThat(
             hintFor(
@@ -208,12 +216,12 @@ final class BuildFailureExplanationTest {
   @Test
   void explainsWhereToAddMissingBuildRequirement() {
     String log = "ModuleNotFoundError: No module named 'numpy'";
-    assertThat(explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().text())
+    assertThat(Hint.join(explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().hints()))
         .contains(
             "the package does not declare\nadd to pyproject.toml:\n  [tool.asaman.packages.demo]\n");
-    assertThat(explain(log, DEBIAN, BuildToolSource.PROJECT).hint().text())
+    assertThat(Hint.join(explain(log, DEBIAN, BuildToolSource.PROJECT).hint().hints()))
         .endsWith("the project does not declare: add it to 'requires' in [build-system]");
-    assertThat(explain(log, DEBIAN, BuildToolSource.INTERPRETER).hint().text())
+    assertThat(Hint.join(explain(log, DEBIAN, BuildToolSource.INTERPRETER).hint().hints()))
         .endsWith("--no-isolation installs no build tools; install it, or leave that option out");
   }
 
@@ -222,7 +230,7 @@ final class BuildFailureExplanationTest {
     BuildFailureExplanation explanation =
         explain("cargo".repeat(10_000_000), DEBIAN, BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
-    assertThat(explanation.hint().text()).isEmpty();
+    assertThat(Hint.join(explanation.hint().hints())).isEmpty();
   }
 
   @Test

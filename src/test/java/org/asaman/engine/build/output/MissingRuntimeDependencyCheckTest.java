@@ -10,6 +10,7 @@ import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Message;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ final class MissingRuntimeDependencyCheckTest {
     assertThat(
             MissingRuntimeDependencyCheck.warnings(
                 new BuildResult.InterpreterResult(python, outcomes)))
+        .map(Message::oneLine)
         .containsExactly("app needs six, which you did not list: pip cannot install it");
   }
 }

@@ -23,6 +23,7 @@ import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.Needed;
@@ -226,7 +227,7 @@ class BuildRequirementResolverTest {
       Problem.UnresolvedBuildRequirements problem =
           resolveExpectingFailure(resolver, List.of(earlyCutoff), "back");
       assertThat(problem.subject()).isEqualTo("foo 1.0");
-      assertThat(problem.hint()).contains("--exclude-newer");
+      assertThat(Hint.join(problem.hints())).contains("--exclude-newer");
       assertThat(String.join("\n", problem.resolverOutput()))
           .contains("back")
           .contains("2019-01-01")
@@ -315,7 +316,7 @@ class BuildRequirementResolverTest {
     Problem.UnresolvedBuildRequirements problem =
         resolveExpectingFailure(resolver, List.of(earlyCutoff, CUTOFF_NOW.getFirst()), "back");
 
-    assertThat(problem.hint()).contains("network");
+    assertThat(Hint.join(problem.hints())).contains("network");
     assertThat(Files.readAllLines(uvInvocationLog())).hasSize(1);
   }
 
@@ -337,7 +338,7 @@ class BuildRequirementResolverTest {
               .error();
       Problem.IndexFailed problem = (Problem.IndexFailed) error.problem();
 
-      assertThat(problem.hint()).contains("credentials");
+      assertThat(Hint.join(problem.message().hints())).contains("credentials");
       assertThat(error).hasMessageContaining("status 403");
       assertThat(problem.toString()).doesNotContain("hunter2");
     }
@@ -361,7 +362,7 @@ class BuildRequirementResolverTest {
       index.close();
       Problem.UnresolvedBuildRequirements problem =
           resolveExpectingFailure(resolver(indexes), CUTOFF_NOW, "low");
-      assertThat(problem.hint()).contains("network");
+      assertThat(Hint.join(problem.hints())).contains("network");
       assertThat(problem.isTransient()).isTrue();
       assertThat(problem.toString()).contains("Failed to fetch").doesNotContain("hunter2");
       try (var files = Files.walk(store.root().resolve("ac"))) {
@@ -387,8 +388,8 @@ class BuildRequirementResolverTest {
         resolveExpectingFailure(resolver, CUTOFF_NOW, "low @ file:///low-1.0-py3-none-any.whl");
 
     assertThat(missingProblem.resolverOutput().getFirst()).startsWith("error: No solution found");
-    assertThat(missingProblem.hint()).contains("--find-links");
-    assertThat(sdistOnlyProblem.hint()).contains("has no wheel for this Python");
+    assertThat(Hint.join(missingProblem.hints())).contains("--find-links");
+    assertThat(Hint.join(sdistOnlyProblem.hints())).contains("has no wheel for this Python");
     assertThat(String.join("\n", sdistOnlyProblem.resolverOutput())).doesNotContain("--no-build");
     assertThat(urlProblem.resolverOutput())
         .containsExactly("required from an address instead of an index: low");
@@ -448,7 +449,7 @@ class BuildRequirementResolverTest {
               requirements("back>2021"),
               () -> cutoffs,
               RequirementResolverFixture.NO_CONSTRAINTS);
-      assertThat(resolvedPastCutoff.missingUploadTimeWarning().orElseThrow())
+      assertThat(resolvedPastCutoff.missingUploadTimeWarning().orElseThrow().oneLine())
           .contains("back 2022.0", "--exclude-newer 2020-01-01");
     }
   }

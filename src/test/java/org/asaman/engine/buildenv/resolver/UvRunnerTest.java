@@ -23,6 +23,7 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.Test;
@@ -184,7 +185,7 @@ class UvRunnerTest {
               Problem.BadTool.class,
               problem -> {
                 assertThat(problem.tool()).isEqualTo("/no/such/uv");
-                assertThat(problem.hint()).contains(".tools");
+                assertThat(Hint.join(problem.message().hints())).contains(".tools");
               });
     }
   }

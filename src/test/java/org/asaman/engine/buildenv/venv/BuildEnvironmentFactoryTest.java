@@ -33,6 +33,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -279,7 +280,7 @@ class BuildEnvironmentFactoryTest {
                 assertThat(problem.subject()).isEqualTo("foo 1.0");
                 assertThat(problem.resolverOutput())
                     .containsExactly("low 2.0: no file has a hash that was resolved");
-                assertThat(problem.hint()).contains("not the one that was resolved");
+                assertThat(Hint.join(problem.hints())).contains("not the one that was resolved");
               });
     }
   }
@@ -331,7 +332,7 @@ class BuildEnvironmentFactoryTest {
       assertThat(e.problem())
           .isInstanceOfSatisfying(
               Problem.BadFile.class,
-              problem -> assertThat(problem.message()).contains("was changed"));
+              problem -> assertThat(problem.message().summary()).contains("was changed"));
     }
   }
 

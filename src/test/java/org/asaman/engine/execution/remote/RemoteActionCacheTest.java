@@ -58,7 +58,10 @@ final class RemoteActionCacheTest {
           new ActionResultCache(
               otherStore,
               Optional.of(
-                  new RemoteActionCache(server, /* failOnError= */ false, fixture.warnings::add)));
+                  new RemoteActionCache(
+                      server,
+                      /* failOnError= */ false,
+                      warning -> fixture.warnings.add(warning.oneLine()))));
       BuildActionResult downloadedResult = cache.get(action).orElseThrow();
       assertThat(downloadedResult.outputs()).isEqualTo(localResult.outputs());
       assertThat(otherStore.read(downloadedResult.outputs().getFirst().digest()))

@@ -172,11 +172,13 @@ final class RemoteServerFixture implements AutoCloseable {
   }
 
   RemoteActionCache requiredCache(RemoteServerSession server) {
-    return new RemoteActionCache(server, /* failOnError= */ true, warnings::add);
+    return new RemoteActionCache(
+        server, /* failOnError= */ true, warning -> warnings.add(warning.oneLine()));
   }
 
   RemoteActionCache optionalCache(RemoteServerSession server) {
-    return new RemoteActionCache(server, /* failOnError= */ false, warnings::add);
+    return new RemoteActionCache(
+        server, /* failOnError= */ false, warning -> warnings.add(warning.oneLine()));
   }
 
   RemoteBuildClient connectForExecution(RemoteConnectionOptions options)
@@ -193,7 +195,7 @@ final class RemoteServerFixture implements AutoCloseable {
     return new RemoteBuildClient(
         server(openConnection(options, FAST_RETRIES), executesActions),
         new RemoteBuildClient.Usage(executesActions, CachePolicy.USE, 2),
-        warnings::add);
+        warning -> warnings.add(warning.oneLine()));
   }
 
   BuildActionResult execute() throws InterruptedException {

@@ -32,14 +32,15 @@ class SandboxSetupAdvisorTest {
       Files.createDirectories(fileSystemRoot.resolve(pathAndContent[0]).getParent());
       Files.writeString(fileSystemRoot.resolve(pathAndContent[0]), pathAndContent[1] + "\n");
     }
-    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix())
+    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix().oneLine())
         .startsWith(expectedHint);
     assertThat(
             new SandboxSetupAdvisor(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set"))
-                .suggestFix())
+                .suggestFix()
+                .oneLine())
         .endsWith("securityContext");
     Files.delete(fileSystemRoot.resolve("usr"));
-    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix())
+    assertThat(new SandboxSetupAdvisor(fileSystemRoot, Map.of()).suggestFix().oneLine())
         .isEqualTo("install util-linux and tar");
   }
 

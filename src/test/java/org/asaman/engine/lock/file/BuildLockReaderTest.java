@@ -205,7 +205,7 @@ final class BuildLockReaderTest {
     assertThat(e.problem())
         .isInstanceOfSatisfying(
             Problem.InvalidInput.class,
-            problem -> assertThat(problem.message()).startsWith("'requires': '\"odd"));
+            problem -> assertThat(problem.message().summary()).startsWith("'requires': '\"odd"));
   }
 
   @Test

@@ -33,13 +33,12 @@ class CargoConfigGeneratorTest {
 
   private static String render(String sourceConfig) {
     byte[] toml = parse(sourceConfig).render(List.of("-C", "x"), "");
-    assertThat(TomlTableReader.parse("", new String(toml, UTF_8), "").table("source").keys())
+    assertThat(TomlTableReader.parse("", new String(toml, UTF_8)).table("source").keys())
         .containsExactly("crates-io", "asaman");
     return new String(toml, UTF_8);
   }
 
   private static CargoConfigGenerator parse(String sourceConfig) {
-    return new CargoConfigGenerator(
-        List.of(TomlTableReader.parse("config.toml", sourceConfig, "")));
+    return new CargoConfigGenerator(List.of(TomlTableReader.parse("config.toml", sourceConfig)));
   }
 }

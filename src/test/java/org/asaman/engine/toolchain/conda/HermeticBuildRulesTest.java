@@ -134,7 +134,8 @@ final class HermeticBuildRulesTest {
     assertThat(
             effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "")
                 .file()
-                .formatHint("lxml", "a = 1"))
+                .packageHint("to fix that", "lxml", "a", 1)
+                .oneLine())
         .contains("asaman.toml, merged with")
         .endsWith("\n  [packages.lxml]\n  a = 1");
   }

@@ -35,7 +35,8 @@ class PythonInterpreterTest {
                 assertThat(e.problem())
                     .isInstanceOfSatisfying(
                         Problem.BadInterpreter.class,
-                        problem -> assertThat(problem.message()).contains(expectedMessage)));
+                        problem ->
+                            assertThat(problem.message().summary()).contains(expectedMessage)));
   }
 
   @Test

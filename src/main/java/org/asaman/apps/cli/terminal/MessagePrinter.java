@@ -1,0 +1,141 @@
+package org.asaman.apps.cli.terminal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ShellQuoter;
+import org.jline.utils.AttributedString;
+import picocli.CommandLine.Help.Ansi.Style;
+
+/// Prints errors, warnings, notes and hints in the layout that [Message] describes.
+///
+/// All text may be untrusted. It is escaped so that only a [Hint] can start a `hint:` line.
+///
+/// @param out receives the lines of one message at once, so that messages do not interleave
+/// @param terminalWidth supplies 0 for a file or pipe, which gets neither wrapping nor colours
+public record MessagePrinter(
+    Consumer<List<String>> out, IntSupplier terminalWidth, boolean allowsColours) {
+  /// The format of an error with one hint, for when the JVM can load no more classes. The compiler
+  /// inlines this constant.
+  public static final String FATAL_ERROR_FORMAT = "error: %s%nhint: %s%n";
+
+  private static final Pattern HINT_LABEL =
+      Pattern.compile("(?i)(h\\p{M}*+i\\p{M}*+n\\p{M}*+t\\p{M}*+):");
+  private static final Pattern LEADING_HINT_LABEL =
+      Pattern.compile("^[ \\p{M}]*+" + HINT_LABEL.pattern());
+
+  /// Shorter plain lines are printed without the cost of querying the terminal.
+  private static final int MIN_TERMINAL_WIDTH = 40;
+
+  void error(Message message) {
+    print("error:", "bold,red", message);
+  }
+
+  void warning(Message message) {
+    print("warning:", "bold,yellow", message);
+  }
+
+  void note(Message message) {
+    print("note:", "bold", message);
+  }
+
+  void hint(Hint hint) {
+    out.accept(formatHint(hint));
+  }
+
+  /// Prints a line without a label, wrapped on a terminal.
+  void status(String text) {
+    out.accept(formatProse(text));
+  }
+
+  /// Prints a line such as `built six 1.16.0`, with its first word in a style such as `green`.
+  void status(String text, String style) {
+    List<String> lines = new ArrayList<>(formatProse(text));
+    String word = lines.getFirst().split(" ", 2)[0];
+    lines.set(0, styled(word, style) + lines.getFirst().substring(word.length()));
+    out.accept(lines);
+  }
+
+  /// Escapes a line that must not be wrapped. If the terminal itself will break the line, any
+  /// `hint:` in it could start a row, so all of them are escaped.
+  String escapeLine(String text) {
+    return escapeLine("", text);
+  }
+
+  private String escapeLine(String label, String text) {
+    String line = Console.printable(text);
+    return HINT_LABEL.matcher(line).find()
+            && (LEADING_HINT_LABEL.matcher(line).find() || overflows(label + line))
+        ? HINT_LABEL.matcher(line).replaceAll("$1\\\\u003a")
+        : line;
+  }
+
+  private boolean overflows(String line) {
+    int width = terminalWidth.getAsInt();
+    return width > 0 && Math.max(line.length(), new AttributedString(line).columnLength()) > width;
+  }
+
+  private void print(String label, String style, Message message) {
+    List<String> lines = new ArrayList<>(formatLabeled(label, style, message.summary()));
+    message.causes().forEach(cause -> lines.addAll(formatLabeled("  cause:", style, cause)));
+    message.output().forEach(line -> lines.addAll(formatProse("  | " + line)));
+    message.details().forEach(line -> lines.addAll(formatProse("  " + line)));
+    message.hints().forEach(hint -> lines.addAll(formatHint(hint)));
+    out.accept(lines);
+  }
+
+  private List<String> formatHint(Hint hint) {
+    List<String> block =
+        switch (hint) {
+          case Hint.Advice _ -> List.of();
+          case Hint.Command command -> formatCommand(command.arguments());
+          case Hint.Snippet snippet ->
+              snippet.lines().stream().map(line -> line.isEmpty() ? "" : "  " + line).toList();
+        };
+    String text = hint.text() + (block.isEmpty() ? "" : ":");
+    List<String> lines = new ArrayList<>(formatLabeled("hint:", "bold,cyan", text));
+    block.forEach(line -> lines.add(escapeLine(line)));
+    return lines;
+  }
+
+  /// Quotes and wraps a command, keeping each option on the same line as its value.
+  private List<String> formatCommand(List<String> arguments) {
+    List<String> parts = new ArrayList<>();
+    boolean followsOption = false;
+    for (String argument : ShellQuoter.quoteCommand(arguments)) {
+      boolean isOption = argument.startsWith("-");
+      parts.add(followsOption && !isOption ? parts.removeLast() + " " + argument : argument);
+      followsOption = isOption;
+    }
+    return Wrapping.command(parts, terminalWidth.getAsInt());
+  }
+
+  private List<String> formatLabeled(String label, String style, String text) {
+    int width = terminalWidth.getAsInt();
+    List<String> lines = Wrapping.prose(label + " " + DisplayTextSanitizer.escape(text), width);
+    String firstLine = escapeLine(label, lines.getFirst().substring(label.length()));
+    return Stream.concat(
+            Stream.of(styled(label, style) + firstLine),
+            lines.stream().skip(1).map(this::escapeLine))
+        .toList();
+  }
+
+  private String styled(String text, String style) {
+    return allowsColours && terminalWidth.getAsInt() > 0
+        ? Style.on(Style.parse(style)) + text + Style.reset.on()
+        : text;
+  }
+
+  private List<String> formatProse(String text) {
+    int width = text.length() > MIN_TERMINAL_WIDTH ? terminalWidth.getAsInt() : 0;
+    return Wrapping.prose(DisplayTextSanitizer.escape(text), width).stream()
+        .map(this::escapeLine)
+        .toList();
+  }
+}

@@ -1,0 +1,126 @@
+package org.asaman.formats.problem;
+
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// The content of an error, a warning or a note. A terminal shows its parts in this order:
+///
+/// ```
+/// error: SUMMARY
+///   cause: CAUSE
+///   | OUTPUT
+///   DETAIL
+/// hint: HINT
+/// ```
+///
+/// Every part may contain untrusted text, which the code that prints it must escape.
+///
+/// @param summary what happened, in lower case and without a final period
+/// @param causes why it happened, from the direct cause to the root cause
+/// @param output lines quoted from a log or from another program
+/// @param details further facts, one on each line, such as the affected files
+public record Message(
+    String summary,
+    List<String> causes,
+    List<String> output,
+    List<String> details,
+    List<Hint> hints) {
+  public Message {
+    causes = List.copyOf(causes);
+    output = List.copyOf(output);
+    details = List.copyOf(details);
+    hints = hints.stream().distinct().toList();
+  }
+
+  public static Message of(String summary, Hint... hints) {
+    return new Message(summary, List.of(), List.of(), List.of(), List.of(hints));
+  }
+
+  public Message withSummary(String newSummary) {
+    return new Message(newSummary, causes, output, details, hints);
+  }
+
+  public Message withCause(String cause) {
+    return new Message(summary, concat(causes, List.of(cause)), output, details, hints);
+  }
+
+  /// Adds another message as the cause of this one, and keeps its output, details and hints.
+  public Message withCause(Message cause) {
+    return new Message(
+        summary,
+        concat(withCause(cause.summary).causes, cause.causes),
+        concat(output, cause.output),
+        concat(details, cause.details),
+        concat(hints, cause.hints));
+  }
+
+  public Message withOutput(List<String> lines) {
+    return new Message(summary, causes, concat(output, lines), details, hints);
+  }
+
+  public Message withDetail(String line) {
+    return withDetails(List.of(line));
+  }
+
+  public Message withDetails(List<String> lines) {
+    return new Message(summary, causes, output, concat(details, lines), hints);
+  }
+
+  public Message withHints(Hint... moreHints) {
+    return withHints(List.of(moreHints));
+  }
+
+  public Message withHints(List<Hint> moreHints) {
+    return new Message(summary, causes, output, details, concat(hints, moreHints));
+  }
+
+  public Message withoutHints() {
+    return new Message(summary, causes, output, details, List.of());
+  }
+
+  /// Prefixes the summary with the file, URL or package that it is about.
+  public Message at(Object location) {
+    return withSummary(location + ": " + summary);
+  }
+
+  /// Applies `mapper` to the text of every part, for example to redact passwords.
+  public Message mapText(UnaryOperator<String> mapper) {
+    UnaryOperator<List<String>> lineMapper = lines -> lines.stream().map(mapper).toList();
+    UnaryOperator<Hint> hintMapper =
+        hint ->
+            switch (hint) {
+              case Hint.Advice(String text) -> Hint.of(mapper.apply(text));
+              case Hint.Command(String text, List<String> arguments) ->
+                  Hint.command(mapper.apply(text), lineMapper.apply(arguments));
+              case Hint.Snippet(String text, List<String> lines) ->
+                  Hint.snippet(mapper.apply(text), lineMapper.apply(lines));
+            };
+    return new Message(
+        mapper.apply(summary),
+        lineMapper.apply(causes),
+        lineMapper.apply(output),
+        lineMapper.apply(details),
+        hints.stream().map(hintMapper).toList());
+  }
+
+  /// Returns `SUMMARY: CAUSE; HINT`, for outputs that hold a single line, such as a JSON field.
+  public String oneLine() {
+    return String.join(": ", concat(List.of(summary), causes))
+        + (hints.isEmpty() ? "" : "; " + Hint.join(hints));
+  }
+
+  /// Returns [#oneLine], followed by the indented output and details.
+  public List<String> lines() {
+    return Stream.of(
+            Stream.of(oneLine()),
+            output.stream().map("  | "::concat),
+            details.stream().map("  "::concat))
+        .flatMap(lines -> lines)
+        .toList();
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}
