@@ -253,7 +253,9 @@ public record SdistFinder(PackageIndexClient index) {
                     "there is none that this interpreter may use; if it has wheels, "
                         + onlyBinaryHint(page.name().value()).oneLine())
                 : Hint.of("there are " + joinTruncated(versions))),
-        /* isMissingSdist= */ true);
+        Optional.of(
+            new Problem.NotFound.Sdist(
+                (page.name().value() + " " + specifier).strip(), /* isUnlisted= */ false)));
   }
 
   private static String joinTruncated(Stream<?> items) {

@@ -42,8 +42,8 @@ record DependencyEdge(
     } catch (IllegalArgumentException e) {
       throw table.error(
           "dependencies",
-          "cannot read a dependency: " + e.getMessage(),
-          Hint.of("lock the project again with a newer tool"));
+          "invalid dependency: " + e.getMessage(),
+          Hint.of("regenerate the lock file with a newer version of the tool that wrote it"));
     }
   }
 

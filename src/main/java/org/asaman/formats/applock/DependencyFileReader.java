@@ -245,14 +245,14 @@ public record DependencyFileReader(
     if (selection.hasNamedGroupsOrExtras()) {
       throw AsamanException.badFile(
           file,
-          "has no groups or extras",
-          Hint.of("name a lock file, or leave out --group and --extra"));
+          "a requirements file has no groups or extras",
+          Hint.of("pass a lock file such as uv.lock, or omit `--group` and `--extra`"));
     }
     if (isWrittenByAsaman(file)) {
       throw AsamanException.badFile(
           file,
-          "lists the wheels that you built, not their sources",
-          Hint.of("name the file that it was made from"));
+          "this generated file lists the wheels that you built, not their sources",
+          Hint.of("pass the lock or requirements file that it was generated from"));
     }
     return new RequirementsReader(
             environment,

@@ -87,7 +87,7 @@ public record GroupAndExtraSelection(
       if (option.matches("--(group|extra)=.+")) {
         (option.startsWith("--group") ? groups : extras).add(option.split("=", 2)[1]);
       } else if (!option.matches("--all-(groups|extras)")) {
-        throw new IllegalArgumentException("'" + option + "' chooses no packages");
+        throw new IllegalArgumentException("'" + option + "' is not a group or extra option");
       }
     }
     return toBuild(groups, extras)
@@ -160,9 +160,11 @@ public record GroupAndExtraSelection(
       if (!containsNormalized(knownNames, name)) {
         throw AsamanException.badFile(
             Path.of(file),
-            "has no " + kind + " '" + name + "'",
-            Hint.onlyIf(
-                !knownNames.isEmpty(), "it has " + String.join(", ", new TreeSet<>(knownNames))));
+            "the lock file has no " + kind + " '" + name + "'",
+            Hint.of(
+                knownNames.isEmpty()
+                    ? "omit this " + kind + ", or add it to the project and update the lock file"
+                    : "use one of: " + String.join(", ", new TreeSet<>(knownNames))));
       }
     }
   }

@@ -104,8 +104,8 @@ final class OldLockDependencyWalker {
       throw edge.table()
           .error(
               "",
-              edge.name() + " is needed, and the lock has no such package",
-              Hint.of("lock the project again"));
+              edge.name() + " is required, but missing from the lock file",
+              Hint.of("regenerate the lock file with the tool that wrote it"));
     }
     boolean followAllVersions =
         strategy == VersionStrategy.ALL || graph.markers().equals(Marker.ANY_PLATFORM);

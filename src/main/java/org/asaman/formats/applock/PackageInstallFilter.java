@@ -68,8 +68,8 @@ public record PackageInstallFilter(
           !memberFolders.containsKey(member),
           input.file() + " has no workspace member " + member,
           memberFolders.isEmpty()
-              ? Hint.of("--package is for uv.lock; leave it out")
-              : Hint.of("name one of " + memberNames));
+              ? Hint.of("omit `--package`, which applies only to a uv workspace")
+              : Hint.of("pass `--package` with one of: " + memberNames));
     }
     Optional<ProjectName> currentMember =
         findEnclosingMember(memberFolders, PathCanonicalizer.of(workingFolder));
@@ -82,8 +82,8 @@ public record PackageInstallFilter(
     }
     throwUsageIf(
         currentMember.isEmpty(),
-        "the members of " + input.file() + " cannot be installed together",
-        Hint.of("add --package with one of " + memberNames));
+        "the workspace members of " + input.file() + " cannot be installed together",
+        Hint.of("pass `--package` with one of: " + memberNames));
     return new PackageInstallFilter(
         selectionOverride, excludedGroups, noInstallProject, Set.of(currentMember.orElseThrow()));
   }
@@ -213,8 +213,9 @@ public record PackageInstallFilter(
           String.join(" and ", conflictingOptions)
               + " conflict, so they cannot be installed together",
           Hint.of(
-              "install one of them, as with asaman sync --locked "
-                  + conflictingOptions.getFirst()));
+              "select only one of them, as in `asaman sync --locked "
+                  + conflictingOptions.getFirst()
+                  + "`"));
     }
   }
 

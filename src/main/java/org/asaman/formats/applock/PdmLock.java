@@ -30,8 +30,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     if (!version.matches("[34](\\.[0-9.]+)?")) {
       throw metadata.error(
           "lock_version",
-          "pdm.lock of format " + version + " is not known",
-          Hint.of("3.x and 4.x are"));
+          "unsupported pdm.lock version " + version + " (expected 3.x or 4.x)",
+          Hint.of("upgrade asaman if the file is newer, or else regenerate it with `pdm lock`"));
     }
     List<TomlTableReader> entries = root.tables("package");
     return new PdmLock(file, metadata, entries);

@@ -42,7 +42,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// Reads `Pipfile.lock`. Pipenv's categories become dependency groups, with `develop` named `dev`.
 final class PipfileLock implements ParsedLockFile {
   private static final String DEFAULT_GROUP = "default";
-  private static final Hint RELOCK_HINT = Hint.of("run pipenv lock again");
+  private static final Hint RELOCK_HINT =
+      Hint.command("to regenerate the lock file, run", "pipenv", "lock");
   private static final List<String> DIRECT_SOURCE_KEYS =
       List.of("git", "hg", "svn", "bzr", "file", "path");
   private static final JsonMapper JSON =
@@ -106,14 +107,19 @@ final class PipfileLock implements ParsedLockFile {
   static PipfileLock read(Path file) {
     Optional<String> pipedText = PipedInputBuffer.capturedText(file);
     if (pipedText.isEmpty() && !Files.isRegularFile(FileAccessTracker.track(file))) {
-      throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found");
+      throw AsamanException.badFile(
+          file,
+          Files.exists(file) ? "the path is not a file" : "file not found",
+          Hint.of("check the path, or create the file with `pipenv lock`"));
     }
     PipfileLock lock = new PipfileLock(file);
     try (JsonParser parser =
         pipedText.isPresent() ? JSON.createParser(pipedText.get()) : JSON.createParser(file)) {
       if (pipedText.isEmpty() && Files.size(file) > TomlTableReader.MAX_LOCK_BYTES) {
         throw AsamanException.badFile(
-            file, "is larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB");
+            file,
+            "the file is larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB",
+            RELOCK_HINT);
       }
       lock.parse(parser);
     } catch (IOException e) {
@@ -122,12 +128,12 @@ final class PipfileLock implements ParsedLockFile {
       int line = e.getLocation() == null ? 1 : Math.max(1, e.getLocation().getLineNr());
       throw new LineLocation(file.toString(), line)
           .error(
-              "cannot be read as JSON: "
-                  + e.getOriginalMessage().replaceFirst("(?s)(:| \\().*", ""),
+              "invalid JSON: " + e.getOriginalMessage().replaceFirst("(?s)(:| \\().*", ""),
               RELOCK_HINT);
     }
     if (lock.meta.path("pipfile-spec").asInt(0) != 6) {
-      throw AsamanException.badFile(file, "does not have the format pipfile-spec 6", RELOCK_HINT);
+      throw AsamanException.badFile(
+          file, "unsupported lock file format (expected pipfile-spec 6)", RELOCK_HINT);
     }
     return lock;
   }
@@ -151,7 +157,7 @@ final class PipfileLock implements ParsedLockFile {
       }
     }
     if (parser.nextToken() != null) {
-      throw currentLocation(parser).error("has text after its end", RELOCK_HINT);
+      throw currentLocation(parser).error("unexpected text after the JSON object", RELOCK_HINT);
     }
   }
 
@@ -241,7 +247,9 @@ final class PipfileLock implements ParsedLockFile {
         DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
     if (sourceKey.isEmpty()) {
       String version =
-          entry.text("version").orElseThrow(() -> new IllegalArgumentException("has no 'version'"));
+          entry
+              .text("version")
+              .orElseThrow(() -> new IllegalArgumentException("the entry has no 'version'"));
       VersionSpecifierSet specifier =
           version.equals("*") ? VersionSpecifierSet.ANY : VersionSpecifierSet.parse(version);
       RequirementTarget target =

@@ -41,8 +41,8 @@ record PoetryLock(
     if (!version.matches("1\\.[01]|2\\.[0-9]+")) {
       throw metadata.error(
           "lock-version",
-          "poetry.lock of format " + version + " is not known",
-          Hint.of("1.x and 2.x are"));
+          "unsupported poetry.lock version " + version + " (expected 1.x or 2.x)",
+          Hint.of("upgrade asaman if the file is newer, or else regenerate it with `poetry lock`"));
     }
     List<TomlTableReader> entries = root.tables("package");
     return new PoetryLock(

@@ -84,7 +84,7 @@ record PoetryPyprojectSection(TomlTableReader pyproject) implements PyprojectToo
     for (String key : table.keys()) {
       ProjectName name =
           ProjectName.tryParse(key)
-              .orElseThrow(() -> table.error(key, "'" + key + "' is not a project name"));
+              .orElseThrow(() -> table.error(key, "'" + key + "' is not a valid package name"));
       if (name.value().equals("python")) {
         continue;
       }

@@ -18,18 +18,22 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.toml.TomlValueFormatter;
 
 /// Reads `pylock.toml` (PEP 751).
 record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   private static final Pattern EXTRA_OR_GROUP_PATTERN =
       Pattern.compile("\\b(extras?|dependency_groups)\\b");
-  private static final Hint RELOCK_HINT = Hint.of("lock it again with the tool that wrote it");
+  private static final Hint RELOCK_HINT =
+      Hint.of("regenerate the lock file with the tool that wrote it");
 
   static PylockToml of(Path file, TomlTableReader root) {
     String version = root.string("lock-version");
     if (!version.matches("1\\.[0-9]+")) {
       throw root.error(
-          "lock-version", "pylock.toml of format " + version + " is not known", Hint.of("1.0 is"));
+          "lock-version",
+          "unsupported pylock.toml version " + version + " (expected 1.0)",
+          Hint.of("upgrade asaman if the file is newer, or else regenerate it"));
     }
     return new PylockToml(file.toAbsolutePath().resolveSibling(""), root);
   }
@@ -126,7 +130,8 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   private static List<Hash> requireStrongHashes(TomlTableReader file, ProjectName name) {
     List<Hash> hashes = readStrongHashes(file);
     if (hashes.isEmpty()) {
-      throw file.error("hashes", "a file of " + name + " has no strong hash", RELOCK_HINT);
+      throw file.error(
+          "hashes", "a file of " + name + " has no sha256, sha384 or sha512 hash", RELOCK_HINT);
     }
     return hashes;
   }
@@ -145,13 +150,19 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
     List<Hash> hashes = readStrongHashes(archive);
     if (hashes.isEmpty()) {
       throw archive.error(
-          "hashes", "the archive of " + name + " has no hash that is taken", RELOCK_HINT);
+          "hashes",
+          "the archive of " + name + " has no sha256, sha384 or sha512 hash",
+          RELOCK_HINT);
     }
     if (archive.has("subdirectory")) {
       throw archive.error(
           "subdirectory",
-          "the source of " + name + " is a folder of its archive",
-          Hint.of("name it as directory in asaman.toml, and leave it out here"));
+          "`subdirectory` is not supported for the archive of " + name,
+          Hint.snippet(
+              "remove it here, and add to pyproject.toml",
+              List.of(
+                  "[tool.asaman.packages." + name + "]",
+                  "directory = " + TomlValueFormatter.value(archive.string("subdirectory")))));
     }
     RequirementTarget target =
         archive.has("path")

@@ -3,6 +3,8 @@ package org.asaman.formats.applock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -37,38 +39,46 @@ public record SkippedDependencyReport(
 
   /// Returns messages that tell the user which packages were left out, and suggest `--group` or
   /// `--extra`.
-  public List<String> groupAndExtraNotes(Path file) {
-    List<String> notes = new ArrayList<>();
+  public List<Message> groupAndExtraNotes(Path file) {
+    List<Message> notes = new ArrayList<>();
     if (!byGroup.isEmpty()) {
+      Message note =
+          Message.of(
+              "%s: skipped %s in dependency groups (%s)"
+                  .formatted(
+                      file,
+                      ProblemFormatter.pluralize(byGroup.size(), "package"),
+                      String.join(", ", unselectedGroups)),
+              Hint.of("to include them, pass `--group` with a group's name, or `--all-groups`"));
       notes.add(
-          "%s: left out %s in groups (%s)%s; add --group NAME or --all-groups"
-              .formatted(
-                  file,
-                  ProblemFormatter.pluralize(byGroup.size(), "package"),
-                  String.join(", ", unselectedGroups),
-                  uvDefaultGroups.isEmpty()
-                      ? ""
-                      : ", and uv sync installs " + String.join(", ", uvDefaultGroups)));
+          uvDefaultGroups.isEmpty()
+              ? note
+              : note.withDetail(
+                  "`uv sync` installs " + String.join(", ", uvDefaultGroups) + " by default"));
     }
     if (!byExtra.isEmpty()) {
       notes.add(
-          "%s: left out %s in extras (%s); add --extra NAME or --all-extras"
-              .formatted(
-                  file,
-                  ProblemFormatter.pluralize(byExtra.size(), "package"),
-                  ProblemFormatter.abbreviateList(byExtra, 3)));
+          Message.of(
+              "%s: skipped %s in extras (%s)"
+                  .formatted(
+                      file,
+                      ProblemFormatter.pluralize(byExtra.size(), "package"),
+                      ProblemFormatter.abbreviateList(byExtra, 3)),
+              Hint.of("to include them, pass `--extra` with an extra's name, or `--all-extras`")));
     }
     return notes;
   }
 
   /// Returns messages about everything that a build leaves out: groups, extras and local project
   /// folders.
-  public List<String> notesForBuild(Path file) {
-    List<String> notes = new ArrayList<>(groupAndExtraNotes(file));
+  public List<Message> notesForBuild(Path file) {
+    List<Message> notes = new ArrayList<>(groupAndExtraNotes(file));
     if (!localProjects.isEmpty()) {
       notes.add(
-          "%s: left out your own project folders (%s); your installer builds them, and so does asaman build FOLDER"
-              .formatted(file, ProblemFormatter.abbreviateList(localProjects, 5)));
+          Message.of(
+              "%s: skipped your local projects (%s)"
+                  .formatted(file, ProblemFormatter.abbreviateList(localProjects, 5)),
+              Hint.of("let pip or uv build them, or pass their directories to `asaman build`")));
     }
     return notes;
   }

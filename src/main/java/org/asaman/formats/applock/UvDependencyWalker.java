@@ -187,8 +187,8 @@ final class UvDependencyWalker {
     if (candidates.isEmpty()) {
       throw dependency.error(
           "name",
-          name + " is needed, and the lock has no such package",
-          Hint.of("run uv lock again"));
+          name + " is required, but missing from the lock file",
+          Hint.command("to regenerate it, run", "uv", "lock"));
     }
     return candidates;
   }

@@ -43,7 +43,9 @@ record UvLock(
     long version = root.optionalNumber("version").orElse(0);
     if (version != 1) {
       throw root.error(
-          "version", "uv.lock of format " + version + " is not known", Hint.of("1 is"));
+          "version",
+          "unsupported uv.lock version " + version + " (expected 1)",
+          Hint.of("upgrade asaman if the file is newer, or else regenerate it with `uv lock`"));
     }
     return new UvLock(
         root,
@@ -75,7 +77,10 @@ record UvLock(
         && memberEntries().isEmpty()
         && rootGroups.keys().isEmpty()
         && scriptRequirements().isEmpty()) {
-      throw root.error("package", "no package is the project that was locked");
+      throw root.error(
+          "package",
+          "the lock file has no entry for the project itself",
+          Hint.command("to regenerate it, run", "uv", "lock"));
     }
     selection.requireKnownNames(root.file(), optionalGroups(), optionalExtras());
     return new UvDependencyWalker(this, markers.get(), selection)
@@ -256,7 +261,10 @@ record UvLock(
 
   private static List<Hash> requireHash(TomlTableReader file, ProjectName name) {
     if (!file.has("hash")) {
-      throw file.error("url", "a file of " + name + " has no hash: uv installs whatever it gets");
+      throw file.error(
+          "url",
+          "a file of " + name + " has no hash, so uv would install it unchecked",
+          Hint.of("lock " + name + " from an index that provides hashes"));
     }
     return List.of(file.parseRequired("hash", Hash::parse));
   }

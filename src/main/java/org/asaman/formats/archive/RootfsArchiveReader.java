@@ -60,8 +60,7 @@ public final class RootfsArchiveReader {
         .orElseThrow(() ->
             AsamanException.badFile(
                 archive,
-                "is not a tar archive",
-                Hint.of(
-                    "a root is a folder, or a tar of one, packed with gzip, bzip2, xz or zstd or not")));
+                "the root file system is not a tar archive",
+                Hint.of("use a directory or a tar archive (plain, gzip, bzip2, xz or zstd)")));
   }
 }

@@ -234,7 +234,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   public static BuildRecord read(Path file) {
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
-        throw new AsamanException(invalidRecord(file, "is not a build record"));
+        throw new AsamanException(invalidRecord(file, "the file is not a valid build record"));
       }
       JsonNode json = JSON.readTree(Files.readString(file));
       if (json instanceof ObjectNode v1Record
@@ -243,14 +243,16 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       }
       if (!json.path("schema").asString("").equals(SCHEMA)) {
         throw new AsamanException(
-            invalidRecord(file, "is not a build record of the form " + SCHEMA));
+            invalidRecord(file, "the file is not a build record in the format " + SCHEMA));
       }
       return JSON.treeToValue(json, BuildRecord.class);
     } catch (JacksonException e) {
-      throw new AsamanException(invalidRecord(file, "is not a build record"), e);
+      throw new AsamanException(invalidRecord(file, "the file is not a valid build record"), e);
     } catch (IOException e) {
       throw new AsamanException(
-          invalidRecord(file, "cannot be read (" + ProblemFormatter.describe(e) + ")"), e);
+          invalidRecord(
+              file, "the build record cannot be read (" + ProblemFormatter.describe(e) + ")"),
+          e);
     }
   }
 
@@ -258,6 +260,6 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     return new Problem.BadFile(
         file.toString(),
         message,
-        Hint.of("asaman writes it beside a wheel: build the wheel again"));
+        Hint.of("build the wheel again to recreate this record of its build inputs"));
   }
 }

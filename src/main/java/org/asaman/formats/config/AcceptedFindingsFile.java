@@ -81,7 +81,7 @@ public final class AcceptedFindingsFile {
                 MAX_FILE_BYTES,
                 Hint.onlyIf(
                     !Files.exists(file),
-                    "it is a link; create its target with the line version = 1"))
+                    "create the target of this symbolic link, with the line `version = 1`"))
             : String.join("\n", NEW_FILE_HEADER));
   }
 
@@ -95,7 +95,7 @@ public final class AcceptedFindingsFile {
     if (root.optionalNumber("version").orElse(0) != FORMAT_VERSION) {
       throw root.error(
           "version",
-          "this asaman reads only version = " + FORMAT_VERSION,
+          "unsupported file version (expected `version = " + FORMAT_VERSION + "`)",
           Hint.of("upgrade asaman if the file is newer"));
     }
     root.rejectUnknownKeys("version accepted");
@@ -106,8 +106,8 @@ public final class AcceptedFindingsFile {
         if (!lines.get(table.line() - 1).strip().startsWith("[[")) {
           throw acceptedTable.error(
               key,
-              "a decision needs a table of its own",
-              Hint.of("start it with [[accepted." + key + "]]"));
+              "each accepted finding needs a table of its own",
+              Hint.of("start it with `[[accepted." + key + "]]`"));
         }
         findingsByLine.put(
             table.line() - 1, parseFinding(parseProjectName(acceptedTable, key), table));
@@ -151,9 +151,8 @@ public final class AcceptedFindingsFile {
               file,
               line + 1,
               0,
-              "has a merge conflict",
-              Hint.of(
-                  "keep the decisions of both sides, or take one side and run asaman verify --accept again")),
+              "the file has a merge conflict",
+              Hint.of("keep both sides, or keep one and run `asaman verify --accept` again")),
           e);
     }
   }
@@ -228,7 +227,8 @@ public final class AcceptedFindingsFile {
   private static String parseHash(String text, String absentKeyword) {
     if (!text.equals(absentKeyword) && !text.matches("[0-9a-f]{64}|[0-9a-f]{40}")) {
       throw new IllegalArgumentException(
-          "write a SHA-256" + (absentKeyword.isEmpty() ? "" : ", or \"" + absentKeyword + "\""));
+          "expected a SHA-256 hash in lower-case hex"
+              + (absentKeyword.isEmpty() ? "" : ", or \"" + absentKeyword + "\""));
     }
     return text.equals(absentKeyword) ? "" : text;
   }
@@ -283,8 +283,8 @@ public final class AcceptedFindingsFile {
             .equals(new HashSet<>(retainedFindings))) {
       throw AsamanException.badFile(
           file,
-          "cannot be changed safely",
-          Hint.of("keep it below 16 MiB, with each reason on one line"));
+          "the file of accepted findings cannot be updated safely",
+          Hint.of("keep it below 16 MiB, with each `reason` on one line"));
     }
     return text;
   }

@@ -38,6 +38,10 @@ public record ConfigReader(Path folder) {
   static final String PYPROJECT_TOML = "pyproject.toml";
   private static final long MAX_FILE_BYTES = 4L << 20;
   private static final long MAX_TIMEOUT_SECONDS = 31_536_000;
+  private static final Hint BUILDER_KEY_HINT =
+      Hint.of("ask the builder for the public key that `asaman key show` prints");
+  private static final Hint PACKAGE_TABLE_HINT =
+      Hint.of("name the table like `packages.lxml` or `packages.\"lxml==5.3.0\"`");
 
   /// The string-valued command-line options that a settings file may set.
   ///
@@ -139,8 +143,8 @@ public record ConfigReader(Path folder) {
               pyproject.toString(),
               pyprojectTable.get().line(),
               0,
-              "[tool.asaman] and " + asamanToml + " are both there",
-              Hint.of("keep one of them")));
+              "found settings in both `[tool.asaman]` and " + asamanToml,
+              Hint.of("move all settings into one of them, and remove the other")));
     }
     ownershipCheck.accept(asamanToml);
     return new ConfigReader(folder)
@@ -226,7 +230,7 @@ public record ConfigReader(Path folder) {
   private static String validateProjectBuildTag(String text) {
     if (!text.equals("auto")) {
       throw new IllegalArgumentException(
-          "a whole project takes only \"auto\"; put another tag into the table of a package");
+          "expected \"auto\" (other tags belong in a package's table)");
     }
     return text;
   }
@@ -236,8 +240,8 @@ public record ConfigReader(Path folder) {
     if (python.isPresent() && !python.get().matches("[A-Za-z0-9.]+")) {
       throw table.error(
           "python",
-          "'" + python.get() + "' is not the name of a program",
-          Hint.of("write python3.12"));
+          "`python` must be the name of a program, not '" + python.get() + "'",
+          Hint.of("use a name without a directory, such as `python = \"python3.12\"`"));
     }
     return python.map("--python="::concat);
   }
@@ -257,13 +261,15 @@ public record ConfigReader(Path folder) {
       if (!revoked && !seenNamesAndKeys.add(builder.name())) {
         throw builderTable.error(
             "name",
-            "there are two builders '" + builder.name() + "'",
-            Hint.of("write the keys of one builder as a list"));
+            "two trusted builders are named '" + builder.name() + "'",
+            Hint.of("rename one, or merge them into one entry whose `key` is a list"));
       }
       for (VerifyingKey key : builder.keys()) {
         if (!seenNamesAndKeys.add(key.toString())) {
           throw builderTable.error(
-              "key", "another builder has the same key", Hint.of("one key counts once"));
+              "key",
+              "the same key is listed twice among the trusted builders",
+              Hint.of("remove the duplicate key"));
         }
       }
       if (!revoked) {
@@ -279,13 +285,13 @@ public record ConfigReader(Path folder) {
             .orElseThrow(() ->
                 table.error(
                     "quorum",
-                    "'quorum' is missing",
-                    Hint.of("it says how many builders must agree")));
+                    "`quorum` is missing",
+                    Hint.of("set it to the number of builders that must agree on a wheel")));
     if (quorum < 1 || quorum > maxQuorum) {
       throw table.error(
           "quorum",
-          "'quorum' must be a number from 1 to " + maxQuorum,
-          Hint.of("it says how many builders must agree"));
+          "`quorum` must be a number from 1 to " + maxQuorum,
+          Hint.of("set it to the number of builders that must agree on a wheel"));
     }
     return new TrustedBuildersConfig((int) quorum, builders);
   }
@@ -298,13 +304,11 @@ public record ConfigReader(Path folder) {
       try {
         keys.add(VerifyingKey.parse(line));
       } catch (IllegalArgumentException e) {
-        throw table.error(
-            "key", "'key': " + e.getMessage(), Hint.of("ask the builder for the line"));
+        throw table.error("key", "'key': " + e.getMessage(), BUILDER_KEY_HINT);
       }
     }
     if (keys.isEmpty()) {
-      throw table.error(
-          "key", "has no 'key'", Hint.of("ask the builder for what asaman key show prints"));
+      throw table.error("key", "the trusted builder has no `key`", BUILDER_KEY_HINT);
     }
     return new TrustedBuildersConfig.TrustedBuilder(
         table.parseRequired("name", ConfigReader::validateBuilderName),
@@ -326,10 +330,11 @@ public record ConfigReader(Path folder) {
 
   private static String validateBuilderName(String text) {
     if (!text.matches("[\\w. -]{1,60}")) {
-      throw new IllegalArgumentException("use letters, digits, dots, spaces and dashes");
+      throw new IllegalArgumentException(
+          "expected 1 to 60 letters, digits, dots, spaces or dashes");
     }
     if (text.equalsIgnoreCase(TrustedBuildersConfig.LOCAL_BUILDER_NAME)) {
-      throw new IllegalArgumentException("a rebuild here counts anyway");
+      throw new IllegalArgumentException("'" + text + "' is reserved for local rebuilds");
     }
     return text;
   }
@@ -338,7 +343,8 @@ public record ConfigReader(Path folder) {
   static <T> T parseChoice(String text, List<T> choices) {
     List<String> names = choices.stream().map(Object::toString).toList();
     if (!names.contains(text)) {
-      throw new IllegalArgumentException("'" + text + "' is none of " + String.join(", ", names));
+      throw new IllegalArgumentException(
+          "invalid value '" + text + "', expected one of: " + String.join(", ", names));
     }
     return choices.get(names.indexOf(text));
   }
@@ -346,7 +352,8 @@ public record ConfigReader(Path folder) {
   private RemoteExecutionConfig parseRemote(TomlTableReader table) {
     table.rejectUnknownKeys("address cache headers properties ca cert key jobs");
     if (table.has("address") == table.has("cache")) {
-      throw table.error("address", "a server has either an 'address' or a 'cache'");
+      throw table.error(
+          "address", "the `remote` table must set exactly one of `address` and `cache`");
     }
     return new RemoteExecutionConfig(
         table.file() + ":" + table.line(),
@@ -373,18 +380,13 @@ public record ConfigReader(Path folder) {
     try {
       requirement = Requirement.parse(key);
     } catch (IllegalArgumentException e) {
-      throw packages.error(
-          key,
-          String.valueOf(e.getMessage()),
-          Hint.of("write [packages.NAME] or [packages.\"NAME==1.0\"]"));
+      throw packages.error(key, String.valueOf(e.getMessage()), PACKAGE_TABLE_HINT);
     }
     if (!requirement.extras().isEmpty()
         || requirement.marker().isPresent()
         || requirement.url().isPresent()) {
       throw packages.error(
-          key,
-          "'" + key + "' has more than a name and versions",
-          Hint.of("write [packages.\"NAME==1.0\"]"));
+          key, "'" + key + "' cannot have extras, a marker or a URL here", PACKAGE_TABLE_HINT);
     }
     TomlTableReader table = packages.table(key);
     table.rejectUnknownKeys(allowedKeys);
@@ -398,14 +400,14 @@ public record ConfigReader(Path folder) {
   /// reserved by asaman.
   static void validateVariable(String name, String value) {
     if (!VARIABLE_NAME_PATTERN.matcher(name).matches()) {
-      throw new IllegalArgumentException(
-          "'" + name + "' is not the name of an environment variable");
+      throw new IllegalArgumentException("'" + name + "' is not a valid environment variable name");
     }
     if (RESERVED_VARIABLES.contains(name)) {
-      throw new IllegalArgumentException(name + " is the same in every build");
+      throw new IllegalArgumentException(
+          "cannot set " + name + ", which asaman keeps the same in every build");
     }
     if (value.indexOf('\0') >= 0) {
-      throw new IllegalArgumentException("the value of " + name + " holds a NUL");
+      throw new IllegalArgumentException("the value of " + name + " contains a NUL character");
     }
   }
 
@@ -415,7 +417,8 @@ public record ConfigReader(Path folder) {
       return Optional.empty();
     }
     if (seconds.getAsLong() < 1 || seconds.getAsLong() > MAX_TIMEOUT_SECONDS) {
-      throw table.error("timeout", "'timeout' is not between 1 and " + MAX_TIMEOUT_SECONDS);
+      throw table.error(
+          "timeout", "`timeout` must be between 1 and " + MAX_TIMEOUT_SECONDS + " seconds");
     }
     return Optional.of(Duration.ofSeconds(seconds.getAsLong()));
   }

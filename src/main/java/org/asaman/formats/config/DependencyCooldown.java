@@ -40,7 +40,8 @@ public record DependencyCooldown(Instant fixedCutoff, Optional<Duration> minAge)
               : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant(),
           Optional.empty());
     } catch (DateTimeParseException _) {
-      throw new IllegalArgumentException("'" + text + "' is neither a date nor a duration");
+      throw new IllegalArgumentException(
+          "'" + text + "' is neither a date (2024-01-31) nor a duration (7 days)");
     }
   }
 

@@ -112,7 +112,8 @@ public record InstallerBuildSettings(List<Setting> entries) {
       return new Setting(
           Kind.fromLine(line)
               .orElseThrow(() ->
-                  new IllegalArgumentException("'" + line + "' is not a setting of an installer")),
+                  new IllegalArgumentException(
+                      "'" + line + "' is not a known build setting of a package manager")),
           line.substring(line.indexOf(' ') + 1));
     }
 

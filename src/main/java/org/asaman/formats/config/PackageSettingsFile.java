@@ -89,7 +89,7 @@ public record PackageSettingsFile(String path, boolean hasTable) {
       lines.add(
           header.stream().map(TomlValueFormatter::key).collect(Collectors.joining(".", "[", "]")));
       if (hasTable && table.indexOf("packages") == 0) {
-        text += ", merged with what this table already has";
+        text += ", in the existing table";
       }
     }
     new TreeMap<>(settings)

@@ -51,7 +51,8 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
       try {
         ConfigReader.validateVariable(name, value);
       } catch (IllegalArgumentException e) {
-        throw variables.error(name, String.valueOf(e.getMessage()), Hint.of("leave it out"));
+        throw variables.error(
+            name, String.valueOf(e.getMessage()), Hint.of("remove it from `environment`"));
       }
     });
     return environment;
@@ -72,13 +73,19 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
     Path file = reader.resolvePath(name);
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
-        throw toml.error("patches", "'" + name + "' is not a file that can be a patch");
+        throw toml.error(
+            "patches",
+            "the patch '%s' is missing, not a file, or larger than %d MiB"
+                .formatted(name, MAX_PATCH_BYTES >> 20),
+            Hint.of("check the path, which is relative to this settings file"));
       }
       return new PackageBuildConfig.Patch(
           name, file, Digest.of(PackageBuildConfig.Patch.read(file)));
     } catch (IOException e) {
       throw toml.error(
-          "patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")");
+          "patches",
+          "the patch '" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")",
+          Hint.of("check the file's permissions"));
     }
   }
 
@@ -89,7 +96,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private PackageBuildConfig.ExtraSource parseSource(TomlTableReader table) {
     table.rejectUnknownKeys("to url path hashes unpack");
     if (table.has("url") == table.has("path")) {
-      throw table.error("url", "a source has either a 'url' or a 'path'");
+      throw table.error("url", "each entry of `sources` must set exactly one of `url` and `path`");
     }
     URI url =
         table.has("url")
@@ -97,7 +104,10 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
             : table.parseRequired("path", reader::resolvePath).toUri();
     List<Hash> hashes = table.hashes();
     if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
-      throw table.error("hashes", "a source without a sha256 is not taken", Hint.of("add it"));
+      throw table.error(
+          "hashes",
+          "this entry of `sources` has no sha256 hash",
+          Hint.of("add the file's hash as `hashes = { sha256 = \"...\" }`"));
     }
     return new PackageBuildConfig.ExtraSource(
         parseSourcePath(table, "to"), url, hashes, table.isTrue("unpack"));
@@ -110,7 +120,10 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private static String parseSourcePath(TomlTableReader table, String key) {
     String text = table.string(key);
     if (!ConfigReader.isSafeRelativePath(text)) {
-      throw table.error(key, "'" + text + "' is not a plain path inside the source");
+      throw table.error(
+          key,
+          "'" + text + "' is not a path inside the package's source",
+          Hint.of("use a relative path such as \"vendor/lib\", without `.` or `..` parts"));
     }
     return text;
   }
@@ -124,9 +137,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
   private static String validateLibrary(String text) {
     if (text.length() > 200 || !text.matches("!?[a-z0-9][a-z0-9_.+-]*( ?[<>=!][\\w.*,<>=!]+)?")) {
       throw new IllegalArgumentException(
-          "'"
-              + text
-              + "' is not a package of conda-forge; write a name such as \"libpq\" or \"libpq=17\"");
+          "'" + text + "' is not a conda-forge name such as \"libpq\" or \"libpq=17\"");
     }
     return text;
   }
@@ -138,8 +149,8 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
       if (!ConfigReader.isSafeRelativePath(from) || !ConfigReader.isSafeRelativePath(to)) {
         throw table.error(
             from,
-            "'include' takes plain relative paths",
-            Hint.of("write \"share/proj\" = \"pyproj/data\""));
+            "paths in `include` must be relative, without `.` or `..` parts",
+            Hint.of("write an entry such as `\"share/proj\" = \"pyproj/data\"`"));
       }
     });
     return paths;
@@ -160,7 +171,7 @@ public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
                     "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?",
                     "a build tag such as \"1\" or \"2_openssl\""
                         + (text.equals("auto")
-                            ? "; set that for the whole project, outside the table of a package"
+                            ? " (\"auto\" is valid only as a top-level setting)"
                             : ""))));
   }
 

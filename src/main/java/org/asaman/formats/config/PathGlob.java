@@ -13,7 +13,7 @@ public record PathGlob(String text) {
     }
     if (text.matches("[*/]+")) {
       throw new IllegalArgumentException(
-          "'" + text + "' accepts any file; name the generated ones");
+          "'" + text + "' matches every file, but must match only the generated ones");
     }
   }
 

@@ -47,12 +47,13 @@ public record SyncCommandConfig(
     if (!ConfigReader.isSafeRelativePath(name)) {
       throw syncTables.error(
           name,
-          "'" + name + "' is no file of this project",
-          Hint.of("write a path such as \"requirements/prod.txt\""));
+          "'" + name + "' is not a relative path inside this project",
+          Hint.of("name the `sync` table after a file, such as \"requirements/prod.txt\""));
     }
     table.rejectUnknownKeys(
         "python platform groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",
-        Hint.onlyIf(!name.contains("."), "put the file's name in quotes, as in sync.\"uv.lock\""));
+        Hint.onlyIf(
+            !name.contains("."), "put the file's name in quotes, as in `sync.\"uv.lock\"`"));
     Optional<Path> _ = table.parseOptional("output", Path::of);
     return new SyncCommandConfig(
         name,
@@ -100,7 +101,7 @@ public record SyncCommandConfig(
 
   private static String validatePython(String text) {
     if (!PythonVersionName.isValid(text)) {
-      throw new IllegalArgumentException("'" + text + "' is no version such as \"3.12\"");
+      throw new IllegalArgumentException("'" + text + "' is not a Python version such as \"3.12\"");
     }
     return text;
   }

@@ -62,12 +62,16 @@ record VerificationConfigReader(Path folder) {
     table.rejectUnknownKeys("package result paths reason");
     if (table.string("package").contains("=")) {
       throw table.error(
-          "package", "generated paths hold for every version", Hint.of("write only the name"));
+          "package",
+          "an `allow` entry for generated files cannot name a version",
+          Hint.of("remove the version from `package`"));
     }
     List<PathGlob> paths = table.parseEach("paths", PathGlob::new);
     if (paths.isEmpty()) {
       throw table.error(
-          "result", "the exception has no 'paths'", Hint.of("list the generated files"));
+          "result",
+          "the `allow` entry for generated files has no `paths`",
+          Hint.of("list the generated files, as in `paths = [\"src/*.c\"]`"));
     }
     return new VerificationConfig.AllowEntry(
         table.parseRequired("package", ProjectName::of),
@@ -83,7 +87,8 @@ record VerificationConfigReader(Path folder) {
     for (String key : table.keys()) {
       ProjectName name = table.parseRequired(key, _ -> ProjectName.of(key));
       if (repositories.put(name, table.parseRequired(key, this::parseRepositoryLocation)) != null) {
-        throw table.error(key, name + " has two repositories", Hint.of("keep one"));
+        throw table.error(
+            key, name + " is listed twice in `repositories`", Hint.of("remove one of the entries"));
       }
     }
     return repositories;
@@ -96,21 +101,22 @@ record VerificationConfigReader(Path folder) {
       return text;
     }
     if (text.isBlank() || text.contains("://") || text.contains("::")) {
-      throw new IllegalArgumentException("use a folder, or an https, http, ssh or file URL");
+      throw new IllegalArgumentException(
+          "expected a directory, or an https, http, ssh or file URL");
     }
     return folder.resolve(text).toAbsolutePath().normalize().toString();
   }
 
   private static String parseHost(String text) {
     if (!text.matches("[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?")) {
-      throw new IllegalArgumentException("write a host name such as git.example.org");
+      throw new IllegalArgumentException("expected a host name such as git.example.org");
     }
     return text.toLowerCase(Locale.ROOT);
   }
 
   static String validateReason(String text) {
     if (!VerificationConfig.isValidReason(text)) {
-      throw new IllegalArgumentException("say why you accept it");
+      throw new IllegalArgumentException("expected an explanation of why you accept this");
     }
     return text;
   }

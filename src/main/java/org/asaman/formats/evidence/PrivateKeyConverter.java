@@ -30,7 +30,7 @@ final class PrivateKeyConverter {
       in.position("openssh-key-v1\0".length());
       if (!readString(in).equals("none")) {
         throw new IllegalArgumentException(
-            "ssh-keygen encrypted it; copy it and remove the passphrase with ssh-keygen -p");
+            "an OpenSSH key must have no passphrase (`ssh-keygen -p` removes it from a copy)");
       }
       skipFields(in, 2);
       in.getInt();
@@ -47,10 +47,10 @@ final class PrivateKeyConverter {
           skipFields(privateSection, 1);
           yield fromP256Components(readField(privateSection), readField(privateSection));
         }
-        default -> throw new IllegalArgumentException("it is of the kind " + keyType);
+        default -> throw new IllegalArgumentException("unsupported key type " + keyType);
       };
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("it is damaged", e);
+      throw new IllegalArgumentException("the private key is damaged", e);
     }
   }
 
@@ -91,7 +91,7 @@ final class PrivateKeyConverter {
   private static byte[] readField(ByteBuffer in) {
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {
-      throw new IllegalArgumentException("it is damaged");
+      throw new IllegalArgumentException("the private key is damaged");
     }
     byte[] bytes = new byte[length];
     in.get(bytes);

@@ -26,11 +26,12 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.PBEParameterSpec;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// An ECDSA P-256 or Ed25519 private key, with its public key.
 public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
   private static final Hint SUPPORTED_KEYS_HINT =
-      Hint.of("asaman takes ECDSA P-256 and Ed25519 keys; make one with asaman key new FILE");
+      Hint.of("use an ECDSA P-256 or Ed25519 key, or create one with `asaman key new`");
 
   private static final long MAX_FILE_BYTES = 1 << 16;
   private static final String CIPHER = "PBEWithHmacSHA256AndAES_256";
@@ -88,8 +89,8 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
     AsamanException.throwUsageIf(
         // Java's password-based encryption accepts only printable ASCII.
         !new String(passphrase).matches("[ -~]*"),
-        "a passphrase has letters that are not ASCII",
-        Hint.of("use a key with another one"));
+        "the key's passphrase contains unsupported characters",
+        Hint.of("use a passphrase with only printable ASCII characters"));
     return SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(passphrase));
   }
 
@@ -101,17 +102,13 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       SigningKey key = fromPemBlocks(file, readPemBlocks(file), passphrase);
       byte[] testMessage = {1};
       if (!key.verifyingKey.verifies(testMessage, key.sign(testMessage))) {
-        throw new IllegalArgumentException("its two halves do not belong together");
+        throw new IllegalArgumentException("the public key does not match the private key");
       }
       return key;
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(
-          file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
+      throw unusableKey(file, String.valueOf(e.getMessage()));
     } catch (GeneralSecurityException | IOException _) {
-      throw AsamanException.badFile(
-          file,
-          "is not a usable key: " + VerifyingKey.UNSUPPORTED_KEY_MESSAGE,
-          SUPPORTED_KEYS_HINT);
+      throw unusableKey(file, VerifyingKey.UNSUPPORTED_KEY_MESSAGE);
     }
   }
 
@@ -124,19 +121,25 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
           ? read(file, passphrase).verifyingKey
           : VerifyingKey.fromDer(publicKeyBlock);
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(
-          file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
+      throw unusableKey(file, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static AsamanException unusableKey(Path file, String cause) {
+    return AsamanException.badFile(
+        file, Message.of("the file is not a usable key", SUPPORTED_KEYS_HINT).withCause(cause));
   }
 
   private static Map<String, byte[]> readPemBlocks(Path file) {
     try {
       if (Files.notExists(file)) {
         throw AsamanException.badFile(
-            file, "not found", Hint.of("make a key with asaman key new FILE"));
+            file,
+            "key file not found",
+            Hint.command("check the path, or create a key with", "asaman", "key", "new", file));
       }
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
-        throw AsamanException.badFile(file, "is not a key", SUPPORTED_KEYS_HINT);
+        throw AsamanException.badFile(file, "this is not a key file", SUPPORTED_KEYS_HINT);
       }
       return PemCodec.decode(new String(Files.readAllBytes(file), StandardCharsets.US_ASCII));
     } catch (IOException e) {
@@ -161,7 +164,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
         return fromPkcs8(pkcs8, Optional.ofNullable(blocks.get("PUBLIC KEY")));
       }
     }
-    throw new IllegalArgumentException("it has no private half");
+    throw new IllegalArgumentException("it contains no private key");
   }
 
   private static byte[] decrypt(Path file, byte[] encodedKey, char[] passphrase)
@@ -177,7 +180,9 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       return info.getKeySpec(cipher).getEncoded();
     } catch (GeneralSecurityException e) {
       throw AsamanException.badFile(
-          file, "has another passphrase", Hint.of("try again, or look at ASAMAN_KEY_PASSPHRASE"));
+          file,
+          "wrong passphrase for this key",
+          Hint.of("try again, or check the environment variable `ASAMAN_KEY_PASSPHRASE`"));
     }
   }
 

@@ -28,7 +28,7 @@ public record VerifyingKey(PublicKey key, String algorithm) {
       return fromDer(Base64.getDecoder().decode(line));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "'" + line + "' is not a public key as asaman key show prints it", e);
+          "'" + line + "' is not a public key in the format of `asaman key show`", e);
     }
   }
 
@@ -47,7 +47,7 @@ public record VerifyingKey(PublicKey key, String algorithm) {
               .generatePublic(new X509EncodedKeySpec(encodedKey));
       return new VerifyingKey(key, isP256 ? "SHA256withECDSA" : "Ed25519");
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("its public half is damaged", e);
+      throw new IllegalArgumentException("the public key is damaged", e);
     }
   }
 

@@ -12,16 +12,20 @@ import java.util.Objects;
 /// Any exception other than this one and [MachineSetupException] is a bug, and ends the program
 /// with exit code 70.
 public final class AsamanException extends RuntimeException {
+  private static final List<Hint> DISK_FULL_HINTS =
+      List.of(
+          Hint.of("free some space there"), Hint.of("asaman cache --unused 7 removes old results"));
+
   /// Maps system-wide errors, such as a full disk, to advice for the user. This advice replaces the
   /// hint that the caller passed.
-  private static final Map<String, Hint> HINTS_BY_OS_ERROR =
+  private static final Map<String, List<Hint>> HINTS_BY_OS_ERROR =
       Map.of(
           "No space left on device",
-          Hint.of("free some space there; asaman cache --unused 7 removes old results"),
+          DISK_FULL_HINTS,
           "Disk quota exceeded",
-          Hint.of("free some space there; asaman cache --unused 7 removes old results"),
+          DISK_FULL_HINTS,
           "Too many open files",
-          Hint.of("allow more open files with ulimit -n"));
+          List.of(Hint.of("allow more open files with ulimit -n")));
 
   private static final long serialVersionUID = 1L;
 
@@ -46,12 +50,11 @@ public final class AsamanException extends RuntimeException {
   public static AsamanException badFile(
       Object file, String message, IOException cause, Hint... hints) {
     String reason = ProblemFormatter.describe(cause);
-    Hint systemHint = HINTS_BY_OS_ERROR.get(reason);
     return new AsamanException(
         new Problem.BadFile(
             file.toString(),
             Message.of(message + " (" + reason + ")")
-                .withHints(systemHint == null ? List.of(hints) : List.of(systemHint))),
+                .withHints(HINTS_BY_OS_ERROR.getOrDefault(reason, List.of(hints)))),
         cause);
   }
 

@@ -13,10 +13,10 @@ public sealed interface Problem {
   static Problem tooLarge(String subject) {
     return new BuildFailed(
         subject,
-        "is too large to read into memory",
+        "the package is too large to read into memory",
         List.of(),
         "",
-        Hint.of("do not use it: normal packages are not"));
+        Hint.of("do not use the package until you know why it is so large"));
   }
 
   /// Returns true if the package is not at fault and a retry may succeed, as after a network error.
@@ -89,19 +89,40 @@ public sealed interface Problem {
   ///
   /// @param description the missing item
   /// @param location a phrase that follows "not found", such as "in this file"
-  /// @param isMissingSdist true if the release exists but has no usable sdist
-  record NotFound(String description, String location, List<Hint> hints, boolean isMissingSdist)
+  /// @param sdist present if the release exists but has no usable sdist
+  record NotFound(String description, String location, List<Hint> hints, Optional<Sdist> sdist)
       implements Problem {
     /// The term that error messages use for an sdist.
     public static final String SDIST = "source distribution";
 
+    /// The requirement whose sdist is missing.
+    ///
+    /// @param isUnlisted true if the user's lock file lists no sdist, so no index was searched
+    public record Sdist(String requirement, boolean isUnlisted) {}
+
     public NotFound(String description, String location, Hint... hints) {
-      this(description, location, List.of(hints), /* isMissingSdist= */ false);
+      this(description, location, List.of(hints), Optional.empty());
     }
 
     public static NotFound missingSdist(String release, String location, Hint... hints) {
       return new NotFound(
-          SDIST + " of " + release, location, List.of(hints), /* isMissingSdist= */ true);
+          SDIST + " of " + release,
+          location,
+          List.of(hints),
+          Optional.of(new Sdist(release, /* isUnlisted= */ false)));
+    }
+
+    /// Returns the error for a requirement whose entry in the user's lock file lists only wheels.
+    public static NotFound unlistedSdist(String release, Hint... hints) {
+      return new NotFound(
+          SDIST + " of " + release,
+          "in this file",
+          List.of(hints),
+          Optional.of(new Sdist(release, /* isUnlisted= */ true)));
+    }
+
+    public boolean isMissingSdist() {
+      return sdist.isPresent();
     }
   }
 

@@ -8,32 +8,48 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Turns a [Problem] into messages for display, with control characters escaped.
+///
+/// [#message] and [#messages] are for the terminal. [#oneLine] and [#lines] are for reports, and
+/// keep a stable wording for problems whose text is hashed.
 public final class ProblemFormatter {
   /// Longer lines are truncated, because the names and versions in them come from untrusted input.
   private static final int MAX_LINE_LENGTH = 10_000;
 
+  private static final String WITHOUT_SYNC =
+      "if the project does not use `asaman sync`, run instead";
   private static final Hint REBUNDLE_HINT = Hint.command("then run", "asaman", "bundle");
+
+  private static final Hint BAD_ARCHIVE_HINT =
+      Hint.of("fix the file if it is yours, or else tell its publisher and use another version");
+  private static final Hint BAD_WHEEL_HINT =
+      Hint.of("if the wheel itself is faulty, tell its maintainers and use another version");
 
   private ProblemFormatter() {}
 
   /// Returns the problem's summary, causes and hints as one line.
   public static String oneLine(Problem problem) {
-    return message(problem).oneLine();
+    return escape(formatForReport(problem)).oneLine();
   }
 
   /// Formats each of the problem's messages as a self-contained line followed by details.
   public static List<String> lines(Problem problem) {
-    return messages(problem).stream().flatMap(message -> message.lines().stream()).toList();
+    return flatten(problem)
+        .flatMap(part -> escape(formatForReport(part)).lines().stream())
+        .toList();
   }
 
   /// Returns the problem's main message. For [Problem.Multiple], that is the first one.
   public static Message message(Problem problem) {
-    return formatUnescaped(problem)
-        .mapText(text ->
-            DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(text, MAX_LINE_LENGTH)));
+    return escape(formatUnescaped(problem));
+  }
+
+  private static Message escape(Message message) {
+    return message.mapText(
+        text -> DisplayTextSanitizer.escape(DisplayTextSanitizer.truncate(text, MAX_LINE_LENGTH)));
   }
 
   /// Returns one message for each error that the problem contains.
@@ -67,42 +83,66 @@ public final class ProblemFormatter {
     };
   }
 
-  private static Message formatUnescaped(Problem problem) {
+  /// Do not reword these cases. A finding can quote a failure to fetch or read an archive, and
+  /// `asaman-accepted.toml` and SARIF fingerprints identify that finding by a hash of its text.
+  private static Message formatForReport(Problem problem) {
     return switch (problem) {
-      case Problem.Usage p -> p.message().mapText(SecretRedactor::redact);
-      case Problem.InvalidInput p ->
-          p.message()
-              .at(
-                  p.file()
-                      + (p.line() > 0 ? ":" + p.line() : "")
-                      + (p.column() > 0 ? ":" + p.column() : ""));
-      case Problem.BadFile p -> p.message().at(p.path());
+      case Problem.InvalidInput p -> p.message().at(position(p));
       case Problem.BadArchive p -> Message.of(memberPrefix(p.archive(), p.member()) + p.message());
       case Problem.BadWheel p -> Message.of(memberPrefix(p.wheel(), p.member()) + p.message());
       case Problem.HashMismatch p ->
           Message.of(p.file() + ": hash mismatch")
               .withCause("expected " + String.join(" or ", p.expected()) + ", got " + p.actual())
               .withHints(Hint.of("do not use this file: it is not the one that is listed"));
-      case Problem.IndexFailed p -> p.message().at(p.url());
-      case Problem.RemoteFailed p -> p.message().at(p.server());
       case Problem.NotFound p ->
           Message.of(p.description() + ": not found " + p.location()).withHints(p.hints());
       case Problem.Quarantined p ->
           Message.of(
-              p.project()
-                  + ": is quarantined by the index"
-                  + (p.reason().isEmpty()
-                      ? ""
-                      : " (" + DisplayTextSanitizer.truncate(p.reason(), 500) + ")"),
+              p.project() + ": is quarantined by the index" + quarantineReason(p),
               Hint.of("do not install it"));
+      case Problem.AtLine p -> formatForReport(p.problem()).at(p.file() + ":" + p.line());
+      case Problem.BuildDependencyFailed p -> asBuildDependency(p, formatForReport(p.problem()));
+      case Problem.Multiple p -> formatForReport(p.problems().getFirst());
+      default -> formatUnescaped(problem);
+    };
+  }
+
+  private static Message formatUnescaped(Problem problem) {
+    return switch (problem) {
+      case Problem.Usage p -> p.message().mapText(SecretRedactor::redact);
+      case Problem.InvalidInput p ->
+          formatForReport(p)
+              .withHints(
+                  Hint.onlyIf(
+                      p.column() > 0 && p.message().hints().isEmpty(),
+                      "correct this entry, or regenerate the file if a tool wrote it"));
+      case Problem.BadFile p -> p.message().at(p.path());
+      case Problem.BadArchive p -> formatForReport(p).withHints(BAD_ARCHIVE_HINT);
+      case Problem.BadWheel p -> formatForReport(p).withHints(BAD_WHEEL_HINT);
+      case Problem.HashMismatch p ->
+          Message.of("hash mismatch for " + p.file())
+              .withDetail("expected:")
+              .withDetails(p.expected().stream().map("  "::concat).toList())
+              .withDetail("actual:")
+              .withDetail("  " + p.actual())
+              .withHints(
+                  Hint.of("do not use this file, since it may have been tampered with"),
+                  Hint.of("find out whether the file or the expected hash was changed"));
+      case Problem.IndexFailed p -> p.message().at(p.url());
+      case Problem.RemoteFailed p -> p.message().at(p.server());
+      case Problem.NotFound p -> formatNotFound(p, Optional.empty());
+      case Problem.Quarantined p ->
+          Message.of(
+              p.project() + " is quarantined by the index as unsafe" + quarantineReason(p),
+              Hint.of("do not install it, and remove it from your dependencies"));
       case Problem.BadInterpreter p -> p.message().at(p.path());
       case Problem.BadTool p -> p.message().at(p.tool());
       case Problem.UnresolvedBuildRequirements p ->
-          Message.of(p.subject() + ": cannot install its build tools")
+          Message.of("failed to install the build dependencies of " + p.subject())
               .withOutput(p.resolverOutput())
               .withHints(p.hints());
       case Problem.StaleLock p ->
-          Message.of(p.lock().path() + ": is out of date")
+          Message.of(p.lock().path() + ": the " + fileKind(p.lock()) + " is out of date")
               .withCause(p.message())
               .withHints(staleLockHints(p));
       case Problem.InvalidPin p ->
@@ -114,11 +154,9 @@ public final class ProblemFormatter {
             String.join(" and ", p.packages())
                 + (isSelfCycle ? " needs itself" : " need each other")
                 + " to be built",
-            Hint.of(
-                "take "
-                    + (isSelfCycle ? "it" : "one of them")
-                    + " as a wheel first, such as with --seed "
-                    + p.suggestedSeed()));
+            Hint.snippet(
+                "to break the cycle with a published wheel, add to pyproject.toml",
+                List.of("[tool.asaman]", "seed = [\"" + p.suggestedSeed() + "\"]")));
       }
       case Problem.BuildFailed p ->
           Message.of("cannot build " + p.subject())
@@ -127,22 +165,65 @@ public final class ProblemFormatter {
               .withDetails(p.logPath().isEmpty() ? List.of() : List.of("log: " + p.logPath()));
       case Problem.Bug p ->
           Message.of(
-              p.subject() + ": a bug in asaman (" + p.cause().getClass().getSimpleName() + ")");
+              p.subject() + ": a bug in asaman (" + p.cause().getClass().getSimpleName() + ")",
+              Hint.of("report it to asaman's maintainers"));
       case Problem.SandboxUnavailable p ->
           p.optional()
-              ? p.message().withHints(Hint.of("pass --sandbox none to build without protection"))
+              ? p.message().withHints(Hint.of("to build without protection, pass `--sandbox none`"))
               : p.message();
+      case Problem.AtLine(String file, int line, Problem.NotFound missing) ->
+          formatNotFound(missing, Optional.of(file + ":" + line));
       case Problem.AtLine p -> formatUnescaped(p.problem()).at(p.file() + ":" + p.line());
-      case Problem.BuildDependencyFailed p -> {
-        Message cause = formatUnescaped(p.problem());
-        Message message = cause.withSummary(cause.summary() + " (other packages need it to build)");
-        yield cause.summary().contains(p.subject()) ? message : message.at(p.subject());
-      }
+      case Problem.BuildDependencyFailed p -> asBuildDependency(p, formatUnescaped(p.problem()));
       case Problem.PackagesFailed p ->
           Message.of(pluralize(p.summaryLines().size(), "package") + " failed")
               .withDetails(p.summaryLines())
               .withHints(p.command().stream().toArray(Hint[]::new));
       case Problem.Multiple p -> formatUnescaped(p.problems().getFirst());
+    };
+  }
+
+  /// Formats a missing item. `origin` is the file and line of the requirement, if known.
+  private static Message formatNotFound(Problem.NotFound problem, Optional<String> origin) {
+    if (problem.sdist().isEmpty()) {
+      Message message =
+          Message.of(problem.description() + " was not found " + problem.location())
+              .withHints(problem.hints());
+      return origin.map(message::at).orElse(message);
+    }
+    Problem.NotFound.Sdist sdist = problem.sdist().get();
+    Message message =
+        Message.of("cannot build " + sdist.requirement().replaceFirst(" ?===?", " "))
+            .withHints(problem.hints());
+    return sdist.isUnlisted()
+        ? message.withCause(origin.orElse("the lock file") + " lists no source distribution for it")
+        : message
+            .withCause("no usable source distribution was found " + problem.location())
+            .withDetails(origin.map("required by "::concat).stream().toList());
+  }
+
+  private static Message asBuildDependency(Problem.BuildDependencyFailed problem, Message cause) {
+    Message message = cause.withSummary(cause.summary() + " (other packages need it to build)");
+    return cause.summary().contains(problem.subject()) ? message : message.at(problem.subject());
+  }
+
+  private static String position(Problem.InvalidInput problem) {
+    return problem.file()
+        + (problem.line() > 0 ? ":" + problem.line() : "")
+        + (problem.column() > 0 ? ":" + problem.column() : "");
+  }
+
+  private static String quarantineReason(Problem.Quarantined problem) {
+    return problem.reason().isEmpty()
+        ? ""
+        : " (" + DisplayTextSanitizer.truncate(problem.reason(), 500) + ")";
+  }
+
+  private static String fileKind(PinnedBuildInputsFile file) {
+    return switch (file.kind()) {
+      case PROJECT_LOCK, REQUIREMENTS_LOCK -> "build lock";
+      case BUNDLE -> "bundle's build lock";
+      case RECORD_OR_RECIPE -> "list of build inputs";
     };
   }
 
@@ -153,31 +234,36 @@ public final class ProblemFormatter {
   private static List<Hint> staleLockHints(Problem.StaleLock problem) {
     PinnedBuildInputsFile lock = problem.lock();
     List<String> command = new ArrayList<>(List.of("asaman", "lock"));
-    if (!problem.projectToUpgrade().isEmpty()
-        && lock.kind() != PinnedBuildInputsFile.Kind.PROJECT_LOCK) {
+    if (!problem.projectToUpgrade().isEmpty()) {
       command.addAll(List.of("--upgrade", problem.projectToUpgrade()));
     }
     String advice = "check what changed, then run";
     return switch (lock.kind()) {
-      case PROJECT_LOCK, REQUIREMENTS_LOCK -> {
+      case PROJECT_LOCK -> List.of(Hint.command(advice, "asaman", "lock", lock.inputPath()));
+      case REQUIREMENTS_LOCK -> {
+        List<String> syncCommand = new ArrayList<>(command);
+        syncCommand.set(1, "sync");
         command.add(lock.inputPath());
-        yield List.of(Hint.command(advice, command));
+        yield List.of(Hint.command(advice, syncCommand), Hint.command(WITHOUT_SYNC, command));
       }
       case BUNDLE -> List.of(Hint.command(advice, command), REBUNDLE_HINT);
-      case RECORD_OR_RECIPE -> List.of(Hint.of("check what changed, then make this file again"));
+      case RECORD_OR_RECIPE ->
+          List.of(Hint.of("check what changed, then generate this file again"));
     };
   }
 
   private static List<Hint> invalidPinHints(PinnedBuildInputsFile file) {
-    String advice = "see who changed it, then run";
-    Hint upgradeHint = Hint.command(advice, "asaman", "lock", "--upgrade");
+    String advice = "find out who changed the build lock, then regenerate it with";
     return switch (file.kind()) {
       case PROJECT_LOCK ->
           List.of(
               Hint.command(advice, "asaman", "lock", "--upgrade", file.path().resolveSibling(".")));
-      case REQUIREMENTS_LOCK -> List.of(upgradeHint);
-      case BUNDLE -> List.of(upgradeHint, REBUNDLE_HINT);
-      case RECORD_OR_RECIPE -> List.of(Hint.of("do not use its wheel"));
+      case REQUIREMENTS_LOCK ->
+          List.of(
+              Hint.command(advice, "asaman", "sync", "--upgrade"),
+              Hint.command(WITHOUT_SYNC, "asaman", "lock", "--upgrade"));
+      case BUNDLE -> List.of(Hint.command(advice, "asaman", "lock", "--upgrade"), REBUNDLE_HINT);
+      case RECORD_OR_RECIPE -> List.of(Hint.of("do not use the wheel that this file describes"));
     };
   }
 

@@ -26,7 +26,8 @@ public final class GitLfsPointerDetector {
   public static Problem problem(Path file) {
     return new Problem.BadFile(
         file.toString(),
-        "is a pointer of Git LFS, and not the wheel",
-        Hint.of("run git lfs pull, or give actions/checkout the input lfs: true"));
+        "the file is a Git LFS pointer, not the wheel itself",
+        Hint.command("to download the wheel, run", "git", "lfs", "pull"),
+        Hint.of("in GitHub Actions, set `lfs: true` for actions/checkout"));
   }
 }

@@ -28,7 +28,7 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
   public static Optional<InlineScriptMetadata> read(Path file) {
     if (Files.isSymbolicLink(file) && Files.notExists(file)) {
       throw AsamanException.badFile(
-          file, "is a link to a missing file", Hint.of("restore the script"));
+          file, "the script is a symbolic link to a missing file", Hint.of("restore the script"));
     }
     List<String> lines = ProjectDependencyFiles.readPrefix(file, MAX_SCAN_BYTES).lines().toList();
     // Also find the metadata block in a UTF-16 script, so that the wrong encoding is reported
@@ -49,8 +49,8 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
       throw errorAt(
           file,
           bodyStart,
-          "the block of metadata has a malformed start",
-          Hint.of("write exactly '# /// script', in UTF-8"));
+          "the inline script metadata has an invalid first line",
+          Hint.of("write exactly `# /// script`, and save the file as UTF-8"));
     }
     List<String> commentLines =
         lines.stream()
@@ -62,12 +62,15 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
       throw errorAt(
           file,
           bodyStart,
-          "the block of metadata is not closed",
-          Hint.of("start each of its lines with '# ', and end it with exactly '# ///'"));
+          "the inline script metadata is not closed",
+          Hint.of("start each of its lines with `# `, and end it with exactly `# ///`"));
     }
     if (blockStarts.length > 1 && lines.lastIndexOf("# ///") > blockStarts[1]) {
       throw errorAt(
-          file, blockStarts[1] + 1, "there is a second block of metadata", Hint.of("join the two"));
+          file,
+          blockStarts[1] + 1,
+          "the script has a second `# /// script` block",
+          Hint.of("merge the two blocks"));
     }
     rejectStraySettings(file, lines.subList(0, bodyStart), 0);
     rejectStraySettings(file, lines, bodyStart + bodyLength);
@@ -87,8 +90,8 @@ public record InlineScriptMetadata(Path file, TomlTableReader metadata) {
         throw errorAt(
             file,
             i + 1,
-            "these settings are outside the block of metadata",
-            Hint.of("put them between '# /// script' and '# ///'"));
+            "the `[tool.asaman]` settings are outside the inline script metadata",
+            Hint.of("move them between `# /// script` and `# ///`"));
       }
     }
   }

@@ -34,9 +34,10 @@ public final class ProjectDependencyFiles {
             .anyMatch(line -> line.equals("@EXPLICIT") || line.startsWith("# $ conda create "))) {
       throw AsamanException.badFile(
           input,
-          "is in a format of conda or pixi, which asaman does not read",
-          Hint.of(
-              "for its packages from an index, run in that environment: pip freeze | grep == | asaman verify -"));
+          "conda and pixi files are not supported",
+          Hint.snippet(
+              "to verify the packages that came from a Python index, run in that environment",
+              List.of("pip freeze | grep == | asaman verify -")));
     }
     Path lock = input.resolveSibling(name + InlineScriptMetadata.LOCK_SUFFIX);
     if (!name.endsWith(".py") && InlineScriptMetadata.read(input).isEmpty()) {
@@ -45,10 +46,10 @@ public final class ProjectDependencyFiles {
     if (!FileAccessTracker.isRegularFile(lock)) {
       throw AsamanException.badFile(
           input,
-          "is a script, and " + lock + " is missing",
+          "the script's lock file " + lock + " is missing",
           InlineScriptMetadata.read(input).isPresent()
-              ? Hint.of("run uv lock --script " + input)
-              : Hint.of("name a lock or requirements file"));
+              ? Hint.command("to create it, run", "uv", "lock", "--script", input)
+              : Hint.of("pass a lock file or requirements file instead of the script"));
     }
     return lock;
   }

@@ -41,7 +41,9 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
     try {
       if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInputBuffer.MAX_BYTES) {
         throw AsamanException.badFile(
-            file, "is no file of at most " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB", hints);
+            file,
+            "expected a regular file of at most " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB",
+            hints);
       }
       return RequirementsFileDecoder.decode(
           FileAccessTracker.read(file, PipedInputBuffer.MAX_BYTES), _ -> UTF_8);
@@ -104,7 +106,7 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
     for (PipOption.Occurrence option :
         PipOption.parse(ShellTokenizer.split(line.substring(optionsStart)))) {
       if (option.option() != PipOption.HASH) {
-        throw new IllegalArgumentException("it is no hash");
+        throw new IllegalArgumentException("expected only `--hash` options");
       }
       hashes.add(Hash.parse(option.value()));
     }

@@ -69,7 +69,7 @@ public enum PipOption {
       String argument = arguments.get(i);
       if (!argument.startsWith("-") || argument.length() < 2 || argument.equals("--")) {
         throw new IllegalArgumentException(
-            "'" + argument + "' after the options is not an option; remove it");
+            "unexpected argument '" + argument + "' after the options");
       }
       boolean isLong = argument.startsWith("--");
       int nameEnd = isLong ? argument.indexOf('=') : 2;
@@ -80,12 +80,12 @@ public enum PipOption {
         value = argument.substring(isLong ? nameEnd + 1 : nameEnd);
       } else if (option.takesValue) {
         if (++i == arguments.size()) {
-          throw new IllegalArgumentException("'" + option + "' needs a value");
+          throw new IllegalArgumentException("`" + option + "` needs a value");
         }
         value = arguments.get(i);
       }
       if (hasInlineValue && !option.takesValue) {
-        throw new IllegalArgumentException("'" + option + "' takes no value");
+        throw new IllegalArgumentException("`" + option + "` takes no value");
       }
       options.add(new Occurrence(option, value));
     }
@@ -103,7 +103,7 @@ public enum PipOption {
             .toList();
     if (candidates.size() > 1 && !candidates.contains(argument)) {
       throw new IllegalArgumentException(
-          "'" + argument + "' could be " + String.join(" or ", candidates));
+          "the ambiguous option '" + argument + "' could be " + String.join(" or ", candidates));
     }
     String fullName = candidates.size() == 1 ? candidates.getFirst() : argument;
     return Arrays.stream(values())
@@ -111,6 +111,6 @@ public enum PipOption {
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'" + argument + "' is not an option that a requirements file may have"));
+                "'" + argument + "' is not a supported option in a requirements file"));
   }
 }

@@ -26,8 +26,8 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
   private static final Set<String> ARCHIVE_SCHEMES = Set.of("http", "https", "file", "ftp");
   private static final Set<String> VCS_SCHEMES = Set.of("git", "hg", "bzr", "svn", "ssh", "sftp");
   private static final Pattern HASH_ALGORITHM_PATTERN = Pattern.compile("md5|sha[0-9]+");
-  private static final Hint USE_RELEASE_HINT =
-      Hint.of("name a release (NAME==VERSION) or an archive with its hash");
+  static final Hint USE_RELEASE_HINT =
+      Hint.of("require a released version with `==`, or a source archive with its hash");
 
   RequirementTarget parse(String text) {
     String separator = isUrl(text) ? "; " : ";";
@@ -89,7 +89,8 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
         return Optional.empty();
       }
       throw origin.error(
-          "no such file: '" + name + "'", Hint.of("paths are relative to where asaman runs"));
+          "no such file: '" + name + "'",
+          Hint.of("check the path, which is relative to the current directory"));
     }
     SortedSet<String> extras =
         hasExtras
@@ -102,7 +103,7 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
     try {
       return workingFolder.resolve(name).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
-      throw new IllegalArgumentException("'" + name + "' is not a path: " + e.getReason(), e);
+      throw new IllegalArgumentException("'" + name + "' is not a valid path: " + e.getReason(), e);
     }
   }
 
@@ -114,7 +115,8 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
 
   private RuntimeException folderError(String text) {
     return origin.error(
-        "'" + text + "' is a folder, which can change at any time", USE_RELEASE_HINT);
+        "cannot build '" + text + "' reproducibly, because a directory can change",
+        USE_RELEASE_HINT);
   }
 
   private RequirementTarget parseUrl(
@@ -126,20 +128,22 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
               .filter(_ -> scheme.startsWith("git"))
               .orElseThrow(() ->
                   origin.error(
-                      "a checkout from version control can change at any time",
-                      Hint.of("pin a whole git commit (@HASH), or " + USE_RELEASE_HINT.oneLine())));
+                      "the version control URL is not pinned to a Git commit",
+                      Hint.of("use a Git URL that ends in `@` and a full commit hash"),
+                      USE_RELEASE_HINT));
       return new RequirementTarget.Git(
           name.orElseGet(() ->
               UrlOrPathRequirement.parse(text, /* editable= */ false)
                   .flatMap(UrlOrPathRequirement::name)
-                  .orElseThrow(
-                      () -> origin.error("names no project", Hint.of("write NAME @ URL")))),
+                  .orElseThrow(() ->
+                      origin.error(
+                          "the URL has no package name", Hint.of("write it as `name @ URL`")))),
           Optional.empty(),
           marker,
           source);
     }
     if (!ARCHIVE_SCHEMES.contains(scheme) || scheme.equals("ftp")) {
-      throw origin.error("only http, https and file URLs are taken");
+      throw origin.error("only http, https and file URLs are supported");
     }
     int fragmentStart = text.indexOf('#');
     Optional<ProjectName> eggName =
@@ -157,14 +161,14 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       return new RequirementTarget.Url(project, extras, uri, marker);
     }
     if (uri.getPath() == null || (uri.getHost() != null && !uri.getHost().equals("localhost"))) {
-      throw new IllegalArgumentException("a file URL that names no file of this machine");
+      throw new IllegalArgumentException("the file URL does not point to a local file");
     }
     Path path = resolvePath(PortablePath.fromUrlPath(uri.getPath(), workingFolder.getFileSystem()));
     if (FileAccessTracker.isDirectory(path)) {
       throw folderError(path.toString());
     }
     if (!FileAccessTracker.isRegularFile(path)) {
-      throw origin.error("no such file: '" + path + "'");
+      throw origin.error("no such file: '" + path + "'", Hint.of("check the path in the URL"));
     }
     return new RequirementTarget.ArchivePath(project, extras, path, marker);
   }
@@ -173,7 +177,7 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
     try {
       return new URI(text.replace(" ", "%20"));
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("not a valid URL: " + e.getReason(), e);
+      throw new IllegalArgumentException("invalid URL: " + e.getReason(), e);
     }
   }
 
@@ -186,7 +190,7 @@ record PipRequirementParser(Path workingFolder, LineLocation origin, List<Hash> 
       if (HASH_ALGORITHM_PATTERN.matcher(key).matches()) {
         hashes.add(new Hash(key, value));
       } else if (key.equals("subdirectory")) {
-        throw origin.error("a subdirectory of an archive cannot be built", USE_RELEASE_HINT);
+        throw origin.error("`#subdirectory=` is not supported in an archive URL", USE_RELEASE_HINT);
       } else if (key.equals("egg")) {
         eggName = Optional.of(ProjectName.of(value));
       }

@@ -71,8 +71,8 @@ public final class PipedInputBuffer {
     if (content != null && content.length > MAX_BYTES) {
       throw AsamanException.badFile(
           path,
-          "is larger than " + (MAX_BYTES >> 20) + " MiB",
-          Hint.of("save it, and name the file"));
+          "the piped input is larger than " + (MAX_BYTES >> 20) + " MiB",
+          Hint.of("save it to a file, and pass that file's path"));
     }
     return Optional.ofNullable(content).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }

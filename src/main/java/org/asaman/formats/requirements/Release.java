@@ -11,7 +11,7 @@ public record Release(ProjectName name, Version version) implements Comparable<R
   public static Release parse(String text) {
     String[] parts = text.split("==", 2);
     if (parts.length != 2) {
-      throw new IllegalArgumentException("'" + text + "' is not NAME==VERSION");
+      throw new IllegalArgumentException("'" + text + "' is not NAME==VERSION, such as idna==3.7");
     }
     return new Release(ProjectName.of(parts[0]), Version.parse(parts[1]));
   }

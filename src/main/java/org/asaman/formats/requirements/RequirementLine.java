@@ -120,23 +120,24 @@ public record RequirementLine(
         && !ArchiveFileExtensions.isWheel(archiveName.get())) {
       return Optional.of(
           origin.problem(
-              "'" + archiveName.get() + "' is not an archive that can be read",
-              Hint.of("its name must end in .tar.gz, .tgz, .tar.bz2, .tar.xz or .zip")));
+              "'" + archiveName.get() + "' has an unsupported archive format",
+              Hint.of("use an archive that ends in .tar.gz, .tgz, .tar.bz2, .tar.xz or .zip")));
     }
     if (hashesRequired
         && target instanceof RequirementTarget.Named(Requirement requirement)
         && requirement.specifier().pinnedVersion().isEmpty()) {
       return Optional.of(
           origin.problem(
-              "'" + requirement.name() + "' has no single version",
-              Hint.of("pin it with ==, or use --no-hash")));
+              "'" + requirement.name() + "' is not pinned to an exact version",
+              Hint.of("pin it with `==`"),
+              Hint.of("to allow unpinned versions without hashes, pass `--no-hash`")));
     }
     if (hashesRequired && lacksHash()) {
       return Optional.of(
           origin.problem(
               "'" + target + "' has no hash",
-              Hint.of(
-                  "add --hash=sha256:HASH (pip-compile --generate-hashes does), or use --no-hash")));
+              Hint.of("add hashes to the file, for example with `pip-compile --generate-hashes`"),
+              Hint.of("to allow requirements without hashes, pass `--no-hash`")));
     }
     return Optional.empty();
   }
@@ -160,8 +161,8 @@ public record RequirementLine(
       mergedHashes = hashes.stream().filter(constraintHashes::contains).toList();
       if (mergedHashes.isEmpty()) {
         throw origin.error(
-            "none of the hashes of '" + target + "' is among those of its constraint",
-            Hint.of("see " + constraintOrigin));
+            "none of the hashes of '" + target + "' is allowed by its constraint",
+            Hint.of("compare them with " + constraintOrigin + ", and correct the wrong ones"));
       }
     }
     return new RequirementLine(

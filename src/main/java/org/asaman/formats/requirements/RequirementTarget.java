@@ -117,7 +117,7 @@ public sealed interface RequirementTarget {
     default Problem toProblem(LineLocation origin) {
       return origin.problem(
           "'" + this + "' is not from an index, a source archive or a pinned git commit",
-          Hint.of("lock one of these instead, or build its folder with asaman build FOLDER"));
+          Hint.of("require it from one of these sources, and update the lock file"));
     }
   }
 

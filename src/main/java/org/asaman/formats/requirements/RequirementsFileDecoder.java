@@ -87,7 +87,7 @@ final class RequirementsFileDecoder {
             default -> normalizedName;
           });
     } catch (IllegalCharsetNameException | UnsupportedCharsetException _) {
-      throw new IllegalArgumentException("the encoding '" + name + "' is not known");
+      throw new IllegalArgumentException("the file declares the unknown encoding '" + name + "'");
     }
   }
 
@@ -95,7 +95,7 @@ final class RequirementsFileDecoder {
     try {
       return charset.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException _) {
-      throw new IllegalArgumentException("not " + charset + " text");
+      throw new IllegalArgumentException("the file is not " + charset + " text");
     }
   }
 }

@@ -42,7 +42,7 @@ public final class ShellTokenizer {
       }
     }
     if (quote != NO_QUOTE) {
-      throw new IllegalArgumentException("a quotation is not closed");
+      throw new IllegalArgumentException("a closing quote is missing");
     }
     if (inToken) {
       tokens.add(token.toString());

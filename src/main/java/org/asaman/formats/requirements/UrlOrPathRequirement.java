@@ -91,7 +91,9 @@ public record UrlOrPathRequirement(
     boolean hasVersion = lastSegment.length() <= 255 && archiveMatcher.matches();
     return new RequirementTarget.NonIndexDependency(
         name.or(() -> ProjectName.tryParse(hasVersion ? archiveMatcher.group(1) : lastSegment))
-            .orElseThrow(() -> new IllegalArgumentException("names no project; write NAME @ URL")),
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the package name is missing (expected `name @ URL`)")),
         hasVersion ? Version.tryParse(archiveMatcher.group(2)) : Optional.empty(),
         marker,
         new DependencyUrlOrPath(location));

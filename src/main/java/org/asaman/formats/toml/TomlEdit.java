@@ -48,7 +48,8 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   }
 
   public String applyTo(Path file, String text) {
-    TomlTableReader parent = TomlTableReader.parse(file.toString(), text, Hint.of("correct it"));
+    TomlTableReader parent =
+        TomlTableReader.parse(file.toString(), text, Hint.of("correct the TOML syntax"));
     for (String key : tablePath) {
       parent = parent.tableOrEmpty(key); // Throws if the value is not a table.
     }
@@ -77,7 +78,7 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
       editedText = joinInlineTables(root.toToml());
     }
     if (Toml.parse(editedText, version).hasErrors()) {
-      throw new IllegalArgumentException("the changed settings are not TOML");
+      throw new IllegalArgumentException("the edited settings would not be valid TOML");
     }
     return editedText;
   }

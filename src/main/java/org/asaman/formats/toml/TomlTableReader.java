@@ -55,6 +55,9 @@ import org.tomlj.internal.antlr.v4.runtime.misc.ParseCancellationException;
 ///
 /// A missing required key or a value of the wrong type throws an error with file, line and column.
 /// A `key` parameter is always a single key, never a dotted path.
+///
+/// Accepted findings hash the syntax and type errors in an sdist's `pyproject.toml`, so their
+/// wording must not change.
 public final class TomlTableReader {
   /// The size limit for lock files. Parsing needs about 50 times the file's size in memory.
   public static final long MAX_LOCK_BYTES = 16L << 20;
@@ -97,17 +100,18 @@ public final class TomlTableReader {
     try {
       if (!Files.isRegularFile(file)) {
         throw AsamanException.badFile(
-            file, Files.exists(file) ? "is not a file" : "not found", hints);
+            file, Files.exists(file) ? "the path is not a file" : "file not found", hints);
       }
       if (Files.size(file) > maxBytes) {
-        throw AsamanException.badFile(file, "is larger than " + (maxBytes >> 20) + " MiB", hints);
+        throw AsamanException.badFile(
+            file, "the file is larger than " + (maxBytes >> 20) + " MiB", hints);
       }
       return UTF_8
           .newDecoder()
           .decode(ByteBuffer.wrap(FileAccessTracker.read(file, (int) maxBytes)))
           .toString();
     } catch (CharacterCodingException _) {
-      throw AsamanException.badFile(file, "is not UTF-8", hints);
+      throw AsamanException.badFile(file, "the file is not UTF-8", hints);
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be read", e, hints);
     }
@@ -307,7 +311,7 @@ public final class TomlTableReader {
           throw error(key, message, Hint.of("use '" + suggestion.get() + "'"));
         }
         throw hints.length == 0
-            ? error(key, message, Hint.of("known are " + String.join(", ", keys)))
+            ? error(key, message, Hint.of("remove it, or use one of: " + String.join(", ", keys)))
             : error(key, message, hints);
       }
     }
@@ -360,7 +364,7 @@ public final class TomlTableReader {
           URI uri = URI.create(text);
           String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
           if (!scheme.matches("https?") || uri.getHost() == null || uri.getPath() == null) {
-            throw new IllegalArgumentException("'" + text + "' is not an http or https address");
+            throw new IllegalArgumentException("'" + text + "' is not an http or https URL");
           }
           return uri;
         });

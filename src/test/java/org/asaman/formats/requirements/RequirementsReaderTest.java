@@ -148,6 +148,21 @@ class RequirementsReaderTest {
   }
 
   @Test
+  void doesNotLeakSecretsFromInvalidOptionLines() throws IOException {
+    for (String line :
+        List.of("--pre ${TOKEN}", "--${TOKEN}", "--pre https://me:secret@h.example/simple")) {
+      write("r.txt", line + "\n");
+      assertThatExceptionOfType(AsamanException.class)
+          .isThrownBy(
+              () -> Requirements.read(folder.resolve("r.txt"), Map.of("TOKEN", "secret"), folder))
+          .satisfies(e ->
+              assertThat(String.join("\n", ProblemFormatter.lines(e.problem())))
+                  .contains("r.txt:1: ")
+                  .doesNotContain("secret"));
+    }
+  }
+
+  @Test
   void appliesVersionsAndHashesFromConstraints() throws IOException {
     write("r.txt", "-c c.txt\nFoo_Bar>=1\nother==2 --hash=sha256:" + HASH_A + "\n");
     write(

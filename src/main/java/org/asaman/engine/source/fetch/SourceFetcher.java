@@ -226,9 +226,8 @@ public record SourceFetcher(
   private SdistFile fetchRequirement(RequirementLine line) {
     if (line.listsOnlyWheels()) {
       throw new AsamanException(
-          Problem.NotFound.missingSdist(
+          Problem.NotFound.unlistedSdist(
               line.target().toString(),
-              "in this file",
               Hint.of(
                   "it lists only wheels; "
                       + SdistFinder.onlyBinaryHint(
