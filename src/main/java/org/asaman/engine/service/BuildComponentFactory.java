@@ -366,7 +366,10 @@ final class BuildComponentFactory {
   private ValidatingWheelWriter newCacheWheelWriter(Map<Release, Path> existingWheels) {
     ValidatingWheelWriter wheelWriter =
         newWheelWriter(
-            store.createTempFolder("wheels"), new CrossPythonWheelCache(), /* locked= */ true);
+            store.createTempFolder("wheels"),
+            new CrossPythonWheelCache(),
+            /* locked= */ true,
+            /* isAllOrNothing= */ true);
     existingWheels.forEach((release, wheel) ->
         wheelWriter
             .completedWheels()
@@ -375,15 +378,17 @@ final class BuildComponentFactory {
   }
 
   ValidatingWheelWriter newWheelWriter(CrossPythonWheelCache reusableWheels) {
-    return newWheelWriter(settings.output(), reusableWheels, plan.isLocked());
+    return newWheelWriter(
+        settings.output(), reusableWheels, plan.isLocked(), /* isAllOrNothing= */ false);
   }
 
   private ValidatingWheelWriter newWheelWriter(
-      Path folder, CrossPythonWheelCache reusableWheels, boolean locked) {
+      Path folder, CrossPythonWheelCache reusableWheels, boolean locked, boolean isAllOrNothing) {
     return new ValidatingWheelWriter(
         store,
         new OutputFolder(folder, settings.layout(), store),
         settings.layout(),
+        isAllOrNothing,
         wheelBuilder,
         new MissingWheelFilesCheck(store, indexes.sdistIndex(), system, listener),
         wheelDownloader,

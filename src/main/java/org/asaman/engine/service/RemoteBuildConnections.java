@@ -61,7 +61,7 @@ final class RemoteBuildConnections implements AutoCloseable {
               resources.program(),
               resources.store(),
               listener::warn));
-      String prefix = server.executes() ? "builds run on " : "results are shared over ";
+      String prefix = server.executes() ? "builds run on " : "using the remote cache at ";
       String originSuffix = server.origin().isEmpty() ? "" : " (" + server.origin() + ")";
       listener.note(prefix + server.connection() + originSuffix);
     } catch (AsamanException e) {
@@ -69,7 +69,7 @@ final class RemoteBuildConnections implements AutoCloseable {
         throw e;
       }
       listener.warn(
-          Message.of("building without shared results")
+          Message.of("building without the remote cache")
               .withCause(ProblemFormatter.message(e.problem())));
     }
   }

@@ -62,6 +62,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -203,7 +204,7 @@ public final class WheelBuildService implements AutoCloseable {
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(PackageBuildOutcome.Failed.class::isInstance)) {
       result.interpreterResults().stream()
-          .flatMap(MissingRuntimeDependencyCheck::warnings)
+          .flatMap(pythonResult -> MissingRuntimeDependencyCheck.warning(pythonResult).stream())
           .forEach(listener::warn);
     }
     lastBuildCache.ifPresent(cache -> cache.save(result.outcomes()));
@@ -226,7 +227,7 @@ public final class WheelBuildService implements AutoCloseable {
     CrossPythonWheelCache reusableWheels = new CrossPythonWheelCache();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
-        listener.note("for " + plan.pythonDisplayName() + ":");
+        listener.note("building for " + plan.pythonDisplayName());
       }
       SingleTargetBuildPlan target =
           new SingleTargetBuildPlan(
@@ -279,8 +280,8 @@ public final class WheelBuildService implements AutoCloseable {
     }
     throwUsageIf(
         writeOutput && selectServer(plan).isPresent(),
-        "--check cannot be combined with a build server",
-        Hint.of("leave it out, or run asaman stress --remote"));
+        "`--check` cannot be combined with a build server",
+        Hint.of("remove `--check`, or compare builds with `asaman stress --remote`"));
     List<RemoteServerOptions.Server> servers =
         writeOutput ? List.of() : request.servers().selectRebuildServers(request, plan.system());
     if (servers.size() < 2) {
@@ -290,7 +291,7 @@ public final class WheelBuildService implements AutoCloseable {
         RemoteBuildConnections.open(servers, CachePolicy.REFRESH, resources, listener)) {
       List<LocalProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (WheelDownloadPlan wheel : plan.publishedWheels()) {
-        listener.note(wheel.subject() + " is not built, because of only-binary");
+        listener.note(wheel.subject() + " is not built or checked, because `only-binary` lists it");
       }
       BuildComponentFactory components =
           new BuildComponentFactory(
@@ -395,7 +396,10 @@ public final class WheelBuildService implements AutoCloseable {
             .orElseThrow(() ->
                 AsamanException.badFile(
                     request.requirements().getFirst(),
-                    "has no line that applies here and is built from source"));
+                    Message.of("there is nothing to bundle")
+                        .withCause(
+                            "no requirement is built from source for this Python and platform")
+                        .withHints(Hint.of("check the environment markers and `only-binary`"))));
     SortedMap<String, Digest> files =
         newLocalComponents(plan, listener).newBundleDownloader().fetchAll(lock);
     OfflineBundle.write(output, lock, files, request.settings().epoch(), resources.store());
@@ -508,9 +512,9 @@ public final class WheelBuildService implements AutoCloseable {
           .unsafeAncestor()
           .ifPresent(folder ->
               listener.warn(
-                  "other users can rename folders in "
-                      + folder
-                      + " and so replace the new cache; if you do not trust them, choose another folder with --cache-dir"));
+                  Message.of("other users of this machine could replace asaman's cache")
+                      .withCause("they can rename directories in " + folder)
+                      .withHints(Hint.of("if you do not trust them, pass another `--cache-dir`"))));
     }
     BuildPlanner.warnIfUnsandboxed(request, listener);
   }
@@ -536,7 +540,7 @@ public final class WheelBuildService implements AutoCloseable {
 
   private static boolean hasWork(BuildPlan plan, String verb, ProgressListener listener) {
     if (plan.isEmpty()) {
-      listener.note("nothing to " + verb + ": no line applies to " + plan.python().binary());
+      listener.note("nothing to " + verb + ": no requirement applies to " + plan.python().binary());
     }
     return !plan.isEmpty();
   }
@@ -546,23 +550,24 @@ public final class WheelBuildService implements AutoCloseable {
     PythonBuildTarget firstTarget = plans.getFirst().python().target();
     throwUsageIf(
         plans.size() > 1,
-        "the lock has several Pythons or platforms, and this takes one",
+        "several Pythons or platforms are locked, but this command supports only one",
         Hint.of(
-            "name it, as in --python "
+            "choose one, for example with `--python "
                 + firstTarget.python()
                 + (plans.stream()
                         .allMatch(
                             plan -> plan.python().target().platform() == firstTarget.platform())
                     ? ""
-                    : " --platform " + firstTarget.platform())));
+                    : " --platform " + firstTarget.platform())
+                + "`"));
     return plans.getFirst();
   }
 
   private static BuildRequest requireSinglePython(BuildRequest request) {
     throwUsageIf(
         request.pythons().size() > 1,
-        "--python is given several times, and this takes one",
-        Hint.of("run it for each of them"));
+        "this command accepts only one `--python`",
+        Hint.of("run the command once for each Python"));
     return request;
   }
 
@@ -579,10 +584,15 @@ public final class WheelBuildService implements AutoCloseable {
         // Locking failed for some packages, so the build lock file was not written. Continue
         // anyway: the build will report the broken packages and build all the others.
         listener.warn(
-            lock.getKey() + " is not written, as a package failed; others may build other wheels");
+            Message.of("did not write the build lock " + lock.getKey())
+                .withCause("the build dependencies of a package could not be locked")
+                .withHints(
+                    Hint.of("fix that package and retry, so that others get the same wheels")));
         continue;
       }
-      listener.note("wrote " + lock.getKey() + "; commit it, so that others get the same wheels");
+      listener.note(
+          "wrote " + lock.getKey() + ", which locks the build dependencies",
+          Hint.of("commit it, so that others get the same wheels"));
     }
   }
 

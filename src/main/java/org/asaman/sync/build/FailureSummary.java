@@ -102,11 +102,10 @@ record FailureSummary(
     String text =
         switch (problem) {
           case Problem.BuildFailed build when build.logExcerpt().isEmpty() ->
-              build.message().summary();
-          case Problem.BuildFailed build when build.message().hints().isEmpty() ->
+              build.message().withoutHints().oneLine();
+          case Problem.BuildFailed build when build.message().causes().isEmpty() ->
               build.message().summary() + ": " + build.logExcerpt().getLast().strip();
-          case Problem.BuildFailed build ->
-              build.message().hints().getFirst().text().replaceFirst("(?s)[;\n].*", "");
+          case Problem.BuildFailed build -> build.message().causes().getLast();
           case Problem.NotFound missing when missing.isMissingSdist() ->
               "no " + Problem.NotFound.SDIST;
           default -> ProblemFormatter.oneLine(problem).replaceFirst("; .*", "");

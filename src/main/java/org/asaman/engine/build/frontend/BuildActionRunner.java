@@ -180,8 +180,9 @@ public final class BuildActionRunner {
       if (system.rootfs().isEmpty()) {
         throw new AsamanException(
             new Problem.SandboxUnavailable(
-                "its settings allow the network (allow-network), and builds on a server have none",
-                Hint.of("add --root to build it here, or leave out --remote")));
+                "the package has the `allow-network` setting, but remote builds have no network",
+                Hint.of("to build all packages locally, remove `--remote`"),
+                Hint.of("to build only this one locally, pass a root file system with `--root`")));
       }
       return localExecutor(pins).execute(action, observer);
     };

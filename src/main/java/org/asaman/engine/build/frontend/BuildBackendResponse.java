@@ -7,6 +7,8 @@ import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -62,18 +64,22 @@ public sealed interface BuildBackendResponse {
   }
 
   /// The build failed. `message` is ready to be displayed to the user.
-  record Failed(String message) implements BuildBackendResponse {}
+  record Failed(Message message) implements BuildBackendResponse {
+    Failed(String summary, Hint... hints) {
+      this(Message.of(summary, hints));
+    }
+  }
 
   /// Reads the build backend's response from the exit code and output files of a finished build.
   static BuildBackendResponse fromResult(BuildActionResult result, DiskCacheStore store) {
     return switch (result.exitCode()) {
       case 0 -> readOutputs(result, store);
       case BuildActionExecutor.TIMED_OUT ->
-          new Failed("the build timed out; allow more time with --timeout SECONDS");
+          new Failed("the build timed out", BuildHints.RAISE_TIMEOUT);
       case BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED ->
-          new Failed("the build wrote more than it may");
+          new Failed("the build exceeded the size limit for its output");
       case BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED ->
-          new Failed("the build used more memory or processes than it may");
+          new Failed("the build exceeded its memory or process limit");
       default ->
           new Failed(
               result.exitCode() > SIGNAL_EXIT_CODE_BASE
@@ -95,7 +101,7 @@ public sealed interface BuildBackendResponse {
         .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
         .filter(_ -> fileName.endsWith(".whl"))
         .<BuildBackendResponse>map(file -> new Built(fileName, file.digest()))
-        .orElseGet(() -> new Failed("the build left no wheel"));
+        .orElseGet(() -> new Failed("the build backend produced no wheel"));
   }
 
   /// Returns all build requirements that the backend reported, even if the build failed afterwards.
@@ -121,7 +127,11 @@ public sealed interface BuildBackendResponse {
             return JSON.readTree(store.readText(file.digest()));
           } catch (JacksonException e) {
             throw new AsamanException(
-                new Problem.BadFile(fileName, "the build's answer is no JSON"), e);
+                new Problem.BadFile(
+                    fileName,
+                    "the build wrote invalid JSON to this result file",
+                    BuildHints.REPORT_UPSTREAM),
+                e);
           }
         });
   }

@@ -51,7 +51,7 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
       }
     }
     return fallbacks.isEmpty()
-        ? new BuildFailureExplanation(excerpt(logLines, logLines.size()), BuildFailureHint.of())
+        ? new BuildFailureExplanation(excerpt(logLines, logLines.size()), BuildFailureHint.UNKNOWN)
         : fallbacks.getFirst();
   }
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup.Kind;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.ClasspathResources;
@@ -60,25 +61,26 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
     String expandedArgument =
         match.groupCount() > 0 ? argument.replace("$1", capturedText) : argument;
     return switch (kind) {
-      case "do" -> BuildFailureHint.of(Hint.of(expandedArgument));
+      case "do" -> BuildFailureHint.of(parseDiagnosis(capturedText), Optional.empty());
       case "requires" -> advisor.suggestBuildRequirement(expandedArgument);
       case "bound" -> advisor.suggestVersionBound(Requirement.parse(argument));
       case "older" -> advisor.suggestOlderProgram(argument);
       case "link" -> advisor.suggestLinkerFlag(argument);
       case "folder" -> advisor.suggestIncludePath(capturedText, argument);
       case "fetch" ->
-          downloadHint(
-              advisor,
-              match.groupCount() > 0 ? expandedArgument : describeDownload(log, lineIndex),
-              "");
-      case "network" -> downloadHint(advisor, expandedArgument, "");
+          advisor.explainDownload(
+              match.groupCount() > 0 ? expandedArgument : describeDownload(log, lineIndex));
+      case "network" -> advisor.explainDownload(expandedArgument);
       case "wrap" ->
-          downloadHint(
-              advisor,
-              expandedArgument,
-              "run asaman lock --hermetic --upgrade, which pins what Meson's .wrap files name, or ");
+          advisor.explainDownload(
+              expandedArgument, BuildHints.hermeticUpgrade("to fetch Meson's .wrap downloads"));
       case "file" -> advisor.explainMissingFile(capturedText);
-      case "variable" -> advisor.explainUnsetVariable(capturedText, argument);
+      case "variable" ->
+          advisor.explainUnsetVariable(
+              capturedText,
+              argument.isEmpty()
+                  ? Message.of("the build needs the environment variable " + capturedText)
+                  : parseDiagnosis(capturedText));
       case "version" -> advisor.suggestVersionOverride();
       case "strict" ->
           advisor.suggestCompilerFlags(
@@ -94,28 +96,23 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
               "since version 4, CMake refuses this old project",
               "CMAKE_POLICY_VERSION_MINIMUM",
               "3.5");
-      case "rust" -> BuildFailureHint.of(rustUpgradeHint(log, advisor.distro()));
+      case "rust" -> rustUpgradeHint(log, advisor.distro());
       default ->
           advisor.suggestSystemPackage(
               Kind.valueOf(kind.toUpperCase(Locale.ROOT)), expandedArgument);
     };
   }
 
-  private static BuildFailureHint downloadHint(
-      BuildFixAdvisor advisor, String description, String alternative) {
-    return BuildFailureHint.of(
-        Hint.of(
-            "the build downloads "
-                + description
-                + ", and builds have no network; "
-                + alternative
-                + "supply that with the setting 'sources' in "
-                + advisor.describeSettingsTable()));
+  /// Parses an argument of the form `CAUSE | HINT | HINT`. Only the cause can quote the log.
+  private Message parseDiagnosis(String capturedText) {
+    List<String> parts = List.of(argument.split(" \\| ", -1));
+    return Message.of(parts.getFirst().replace("$1", capturedText))
+        .withHints(parts.stream().skip(1).map(Hint::of).toList());
   }
 
   private static String describeDownload(List<String> log, int lineIndex) {
     return findNearestCapture(URL_PATTERN, log, lineIndex)
-        .or(() -> findNearestCapture(FILE_PATTERN, log, lineIndex).map(file -> "a file " + file))
+        .or(() -> findNearestCapture(FILE_PATTERN, log, lineIndex).map(file -> "the file " + file))
         .or(() ->
             findNearestCapture(SUBPROJECT_PATTERN, log, lineIndex)
                 .map(name -> "the subproject " + name))
@@ -136,20 +133,19 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
         .findFirst();
   }
 
-  private static Hint rustUpgradeHint(List<String> log, DistroPackageLookup distro) {
+  private static BuildFailureHint rustUpgradeHint(List<String> log, DistroPackageLookup distro) {
     String requiredVersion =
         findCaptures(log, REQUIRED_RUST_PATTERN)
             .max(Comparator.comparing(Version::parse))
             .orElse(DEFAULT_REQUIRED_RUST);
     Optional<String> installedVersion =
         findCaptures(log, INSTALLED_RUST_PATTERN).reduce((_, last) -> last);
-    return Hint.of(
+    return BuildFailureHint.of(
         "it needs Rust "
             + requiredVersion
             + " or newer"
-            + installedVersion.map(version -> ", and " + version + " is installed").orElse("")
-            + ": "
-            + distro.rustUpgradeHint(requiredVersion).oneLine());
+            + installedVersion.map(version -> ", but " + version + " is installed").orElse(""),
+        distro.rustUpgradeHint(requiredVersion));
   }
 
   private static Stream<String> findCaptures(List<String> log, Pattern pattern) {

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.DistroPackageLookup;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -17,7 +18,7 @@ import org.asaman.formats.resource.ClasspathResources;
 
 /// Suggests package settings that may fix a failed build.
 ///
-/// The build log is untrusted, so a suggested setting never contains text from the log. Suggested
+/// The build log is untrusted, so a setting that `--fix` saves never quotes the log. Suggested
 /// packages come only from asaman's built-in tables or the application's dependencies.
 ///
 /// @param environment the environment variables already configured for the build
@@ -56,8 +57,16 @@ record BuildFixAdvisor(
 
   /// Returns the location of the package's settings for use in a message, such as
   /// `[tool.asaman.packages.demo] of pyproject.toml`.
-  String describeSettingsTable() {
+  private String describeSettingsTable() {
     return "[" + config.file().tableName(projectName()) + "] of " + config.file().path();
+  }
+
+  private Hint settingHint(String purpose, String key, Object value) {
+    return config.file().packageHint(purpose, projectName(), key, value);
+  }
+
+  private Hint checkSettingsHint(String settings) {
+    return Hint.of("check " + settings + " in " + describeSettingsTable());
   }
 
   private String projectName() {
@@ -67,28 +76,24 @@ record BuildFixAdvisor(
   /// Suggests the system or conda package that provides a missing header, library, pkg-config
   /// module or program.
   BuildFailureHint suggestSystemPackage(DistroPackageLookup.Kind kind, String name) {
-    if (!distro.equals(DistroPackageLookup.CONDA_FORGE)) {
-      return BuildFailureHint.of(distro.installHint(kind, name));
-    }
     String message = "it needs " + kind.describe(name);
+    if (!distro.equals(DistroPackageLookup.CONDA_FORGE)) {
+      return BuildFailureHint.of(message, distro.installHint(kind, name));
+    }
     Optional<String> condaPackage =
         DistroPackageLookup.findCondaPackage(kind, name)
             .or(() -> findCondaPackageByStem(kind, name));
     if (condaPackage.isEmpty()) {
       return BuildFailureHint.of(
-          Hint.of(
-              message
-                  + "; unless its sdist lacks a file of its own, add the package of conda-forge that has it to 'libraries' in "
-                  + describeSettingsTable()));
+          message,
+          settingHint(
+              "if a conda-forge package provides it", "libraries", List.of("CONDA-PACKAGE")),
+          Hint.of("if it is the package's own file, ask the maintainers to add it to the sdist"));
     }
     return isLibraryConfigured(condaPackage.get())
         ? BuildFailureHint.alreadyApplied(
-            Hint.of(
-                message
-                    + ", which "
-                    + condaPackage.get()
-                    + " has; check 'libraries' and 'environment' in "
-                    + describeSettingsTable()))
+            message + ", which conda-forge's " + condaPackage.get() + " provides",
+            checkSettingsHint("`libraries` and `environment`"))
         : toHint(
             message,
             new SuggestedBuildSettings(
@@ -143,7 +148,11 @@ record BuildFixAdvisor(
                 message,
                 Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(requirement)),
                 Map.of()))
-        : BuildFailureHint.alreadyApplied(Hint.of(message));
+        : BuildFailureHint.alreadyApplied(
+            message,
+            distro.equals(DistroPackageLookup.CONDA_FORGE)
+                ? checkSettingsHint("`libraries`")
+                : Hint.of("install a matching version so that it is first on PATH"));
   }
 
   /// Suggests `LDFLAGS` for code that calls a library without linking against it.
@@ -225,36 +234,41 @@ record BuildFixAdvisor(
   /// Returns the hint for a source file that is missing from the sdist.
   BuildFailureHint explainMissingFile(String name) {
     return BuildFailureHint.of(
-        Hint.of(
-            "the source distribution lacks "
-                + name
-                + "; "
-                + (toolSource == BuildToolSource.PROJECT
-                    ? "include it, as with MANIFEST.in"
-                    : "supply it with the setting 'sources' in " + describeSettingsTable())));
+        "the source distribution is missing " + name,
+        toolSource == BuildToolSource.PROJECT
+            ? Hint.of("include the file in your sdist, for example with MANIFEST.in")
+            : settingHint("to supply the file yourself", "sources", BuildHints.SOURCES_TEMPLATE));
+  }
+
+  /// Returns the hint for a build that tried to use the network.
+  BuildFailureHint explainDownload(String description, Hint... preferredHints) {
+    return BuildFailureHint.of(
+        Message.of("builds have no network access, but it downloads " + description, preferredHints)
+            .withHints(
+                settingHint(
+                    "to supply the download in advance", "sources", BuildHints.SOURCES_TEMPLATE)),
+        Optional.empty());
   }
 
   /// Returns the hint for an environment variable that the build requires.
-  ///
-  /// @param alternative a sentence that describes a better fix, or an empty string
-  BuildFailureHint explainUnsetVariable(String name, String alternative) {
+  BuildFailureHint explainUnsetVariable(String name, Message diagnosis) {
     return environment.containsKey(name)
-        ? BuildFailureHint.alreadyApplied()
+        ? new BuildFailureHint(Optional.empty(), Optional.empty(), /* isAlreadyApplied= */ true)
         : BuildFailureHint.of(
-            Hint.of(
-                (alternative.isEmpty() ? "the build asks for the variable " + name : alternative)
-                    + "; builds do not see the variables of your shell, so set "
-                    + name
-                    + " with the setting 'environment' in "
-                    + describeSettingsTable()));
+            diagnosis.withHints(
+                settingHint(
+                    "to set the variable (builds ignore those of your shell)",
+                    "environment",
+                    Map.of(name, "VALUE"))),
+            Optional.empty());
   }
 
   /// Suggests setting the version explicitly, for a backend that failed to read it from git.
   BuildFailureHint suggestVersionOverride() {
     return toolSource == BuildToolSource.PROJECT
         ? BuildFailureHint.of(
-            Hint.of(
-                "the build asks git for its version; commit and tag the project, or set SETUPTOOLS_SCM_PRETEND_VERSION"))
+            "the build cannot get its version from git",
+            Hint.of("commit and tag the project, or set `SETUPTOOLS_SCM_PRETEND_VERSION`"))
         : toHint(
             new SuggestedBuildSettings(
                 release.toString(),
@@ -280,14 +294,16 @@ record BuildFixAdvisor(
         findProjectForModule(name).filter(project -> !project.equals(release.name())).orElse(null);
     if (tool == null) {
       return BuildFailureHint.of(
-          Hint.of(
-              message
-                  + ", which the package does not declare; add the project that has it to 'extra-build-requires' in "
-                  + describeSettingsTable()));
+          message + ", which the package does not declare",
+          settingHint(
+              "to install the package that provides it",
+              "extra-build-requires",
+              List.of("PACKAGE")));
     }
     return configuredRequirements().anyMatch(requirement -> requirement.name().equals(tool))
         ? BuildFailureHint.alreadyApplied(
-            Hint.of(message + ", which this version of " + tool + " does not bring"))
+            message + ", which this version of " + tool + " does not provide",
+            checkSettingsHint("the version of " + tool))
         : toHint(
             new SuggestedBuildSettings(
                 projectName(),
@@ -341,10 +357,7 @@ record BuildFixAdvisor(
               .anyMatch(requirement ->
                   requirement.equals(bound) || areIncompatible(requirement, bound))) {
             return BuildFailureHint.alreadyApplied(
-                Hint.of(
-                    message
-                        + "; check 'build-requires' and 'extra-build-requires' in "
-                        + describeSettingsTable()));
+                message, checkSettingsHint("the build requirements"));
           }
           if (compatibleRequirements.size() == requirements.size()) {
             return toHint(
@@ -356,7 +369,7 @@ record BuildFixAdvisor(
                         List.of(bound.toString())),
                     Map.of()));
           }
-          String reason = message + ", and its source rules that out";
+          String reason = message + ", but declares a conflicting requirement";
           return compatibleRequirements.stream().allMatch(this::isSafeToCopy)
               ? toHint(
                   new SuggestedBuildSettings(
@@ -369,10 +382,11 @@ record BuildFixAdvisor(
                               .toList()),
                       Map.of()))
               : BuildFailureHint.of(
-                  Hint.of(
-                      reason
-                          + "; list all its build tools as 'build-requires' in "
-                          + describeSettingsTable()));
+                  reason,
+                  settingHint(
+                      "to replace all its build requirements",
+                      "build-requires",
+                      List.of(bound.toString(), "EACH-OTHER-REQUIREMENT")));
         });
   }
 
@@ -418,15 +432,13 @@ record BuildFixAdvisor(
       case PROJECT ->
           Optional.of(
               BuildFailureHint.of(
-                  Hint.of(
-                      message
-                          + ", which the project does not declare: add it to 'requires' in [build-system]")));
+                  message + ", which the project does not declare",
+                  Hint.of("add it to `requires` in [build-system] of pyproject.toml")));
       case INTERPRETER ->
           Optional.of(
               BuildFailureHint.of(
-                  Hint.of(
-                      message
-                          + ", and --no-isolation installs no build tools; install it, or leave that option out")));
+                  message + ", but `--no-isolation` installs no build dependencies",
+                  Hint.of("install it yourself, or remove `--no-isolation`")));
     };
   }
 
@@ -442,9 +454,10 @@ record BuildFixAdvisor(
   /// change the user's settings by requiring a package whose build fails.
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
-        ? BuildFailureHint.alreadyApplied(Hint.of(message + ", though it has the setting for that"))
+        ? BuildFailureHint.alreadyApplied(
+            message + " (the usual fix is already set)", checkSettingsHint("the settings"))
         : BuildFailureHint.of(
-            List.of(Hint.of(message), config.file().suggestionHint("to fix that", suggestion)),
+            Message.of(message, config.file().suggestionHint("to fix that", suggestion)),
             Optional.of(suggestion).filter(_ -> knownProjects().anyMatch(release.name()::equals)));
   }
 }

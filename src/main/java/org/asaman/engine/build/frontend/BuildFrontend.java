@@ -22,7 +22,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -106,13 +106,15 @@ public record BuildFrontend(
                 source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
     return switch (BuildBackendResponse.fromResult(attempt.result(), store)) {
       case BuildBackendResponse.Requires _ -> attempt;
-      case BuildBackendResponse.Failed(String message) ->
+      case BuildBackendResponse.Failed(Message message) ->
           throw logs.buildError(source, attempt.result(), message);
       case BuildBackendResponse.Built _ ->
           throw logs.buildError(
               source,
               attempt.result(),
-              "its build backend built where it was only asked what it requires");
+              Message.of(
+                  "its build backend built a wheel when asked only for its requirements",
+                  BuildHints.REPORT_UPSTREAM));
     };
   }
 
@@ -168,7 +170,7 @@ public record BuildFrontend(
           } else if (queryVariant.equals(variant)
               && !source.isFolder()
               && BuildBackendResponse.fromResult(attempt.result(), store)
-                  instanceof BuildBackendResponse.Failed(String message)) {
+                  instanceof BuildBackendResponse.Failed(Message message)) {
             throw logs.buildError(source, attempt.result(), message);
           }
           return parseRequirements(
@@ -257,7 +259,8 @@ public record BuildFrontend(
         if (request.isQueryOnly()) {
           return attempt;
         }
-        throw backendError(source, "its build backend asks again for what is installed");
+        throw backendError(
+            source, "its build backend requests dependencies that are already installed");
       }
       dynamicRequirements.addAll(newRequirements);
       if (provider instanceof BuildRequirementProvider.Locked locked) {
@@ -265,7 +268,7 @@ public record BuildFrontend(
             new Problem.StaleLock(
                 locked.pinFile(),
                 source.subject()
-                    + ": its backend asks for more: "
+                    + ": its build backend has requirements that are not locked: "
                     + BuildBackendResponse.abbreviate(newRequirements),
                 source.name().value()));
       }
@@ -276,7 +279,7 @@ public record BuildFrontend(
     }
     throw backendError(
         source,
-        "its build backend keeps asking for other build requirements: "
+        "its build backend keeps requesting more build dependencies, such as "
             + BuildBackendResponse.abbreviate(dynamicRequirements.getLast()));
   }
 
@@ -291,7 +294,7 @@ public record BuildFrontend(
   }
 
   private static AsamanException backendError(SourcePackage source, String message) {
-    return BuildLogReporter.errorWithoutLog(source, message, Hint.of("tell its maintainers"));
+    return BuildLogReporter.errorWithoutLog(source, message, BuildHints.REPORT_UPSTREAM);
   }
 
   private void cacheResult(BuildAction action, Attempt attempt) throws InterruptedException {
@@ -400,7 +403,7 @@ public record BuildFrontend(
       } catch (IllegalArgumentException e) {
         throw backendError(
             source,
-            "its build backend asks for what is not a requirement: "
+            "its build backend returned an invalid requirement: "
                 + BuildBackendResponse.abbreviate(String.valueOf(e.getMessage())));
       }
     }

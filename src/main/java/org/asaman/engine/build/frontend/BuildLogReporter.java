@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -65,7 +66,8 @@ public record BuildLogReporter(
   public BuildBackendResponse.Built requireWheel(SourcePackage source, BuildActionResult result) {
     return switch (BuildBackendResponse.fromResult(result, store)) {
       case BuildBackendResponse.Built built -> built;
-      case BuildBackendResponse.Failed(String message) -> throw buildError(source, result, message);
+      case BuildBackendResponse.Failed(Message message) ->
+          throw buildError(source, result, message);
       case BuildBackendResponse.Requires _ ->
           throw new IllegalStateException("attempts ended too early");
     };
@@ -73,17 +75,20 @@ public record BuildLogReporter(
 
   /// Returns the error for a failed build, including the log lines that show the cause.
   public AsamanException buildError(
-      SourcePackage source, BuildActionResult result, String message) {
+      SourcePackage source, BuildActionResult result, Message failure) {
     if (OperatingSystem.isWindows()
         && result.exitCode() == BuildBackendResponse.NATIVE_CODE_EXIT_CODE) {
       return nativeCodeError(source);
     }
     BuildFailureExplanation explanation = explain(source, result);
+    Message message =
+        explanation
+            .hint()
+            .addTo(failure.withSummary(buildStrategy.describeFailure(failure.summary())));
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
-            Message.of(buildStrategy.describeFailure(message))
-                .withHints(explanation.hint().hints()),
+            message.hints().isEmpty() ? message.withHints(BuildHints.READ_LOG) : message,
             explanation.lines(),
             save(source, result).toString(),
             explanation.hint().suggestedSettings()));
@@ -97,22 +102,26 @@ public record BuildLogReporter(
   /// Returns the hint for a package whose build produces no usable wheel.
   public Hint workaroundHint(SourcePackage source) {
     return source.isLocalProject()
-        ? Hint.of("correct its build")
+        ? Hint.of("fix the project's build configuration")
         : buildStrategy.onlyBinaryHint(source.name());
   }
 
   public static AsamanException nativeCodeError(SourcePackage source) {
     return errorWithoutLog(
         source,
-        "has machine code, and on Windows asaman builds only pure wheels",
+        "it has native code, and on Windows asaman builds only pure Python wheels",
         Hint.of("build it on Linux, such as in the Windows Subsystem for Linux"));
   }
 
   /// Returns a build error without a log excerpt, for failures that the log does not explain.
   public static AsamanException errorWithoutLog(
       SourcePackage source, String message, Hint... hints) {
+    return errorWithoutLog(source, Message.of(message, hints));
+  }
+
+  public static AsamanException errorWithoutLog(SourcePackage source, Message message) {
     return new AsamanException(
-        new Problem.BuildFailed(source.subject(), message, List.of(), "", hints));
+        new Problem.BuildFailed(source.subject(), message, List.of(), "", Optional.empty()));
   }
 
   /// Saves a build's full log in the cache's `logs` folder and returns its path. The file name
@@ -135,7 +144,8 @@ public record BuildLogReporter(
     } catch (FileAlreadyExistsException _) {
       // A concurrent run has already saved this log.
     } catch (IOException e) {
-      throw AsamanException.badFile(logFile, "cannot be written", e);
+      throw AsamanException.badFile(
+          logFile, "failed to write the build log", e, BuildHints.CHECK_CACHE);
     }
     return logFile;
   }

@@ -13,8 +13,11 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.PinnedBuildInputsFile;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
 
 /// Checks that a package's pinned build tools are exactly the ones it needs. A tool is needed if
@@ -84,7 +87,7 @@ public final class PinnedBuildToolValidator {
           .pinFile()
           .invalidPin(
               source.subject()
-                  + ": no requirement and no setting leads to the build tool "
+                  + ": nothing requires its locked build dependency "
                   + BuildBackendResponse.abbreviate(
                       graph.unreachableTools().stream()
                           .map(tool -> tool.toPin().release().displayName())
@@ -103,7 +106,7 @@ public final class PinnedBuildToolValidator {
           .pinFile()
           .invalidPin(
               source.subject()
-                  + ": its build tools do not meet "
+                  + ": its locked build dependencies do not satisfy "
                   + BuildBackendResponse.abbreviate(
                       unmetRequirements.stream().map(Requirement::toString).toList()));
     }
@@ -123,13 +126,20 @@ public final class PinnedBuildToolValidator {
             .toList();
     if (!differences.isEmpty() && differences.stream().noneMatch(List::isEmpty)) {
       String pinnedVersion = markers.getOrDefault("python_full_version", "");
-      throw pinFile.invalidPin(
-          "%s: only the lock chooses Python %s, which decides the marker of %s"
-              .formatted(
-                  source.subject(),
-                  pinnedVersion,
-                  BuildBackendResponse.abbreviate(differences.getFirst())),
-          Hint.of("name " + pinnedVersion + " in the setting 'python'"));
+      throw new AsamanException(
+          new Problem.InvalidPin(
+              pinFile,
+              Message.of(
+                      "Python " + pinnedVersion + " is locked, but your settings do not require it")
+                  .withCause(
+                      "this patch version decides whether %s needs %s"
+                          .formatted(
+                              source.subject(),
+                              BuildBackendResponse.abbreviate(differences.getFirst())))
+                  .withHints(
+                      Hint.snippet(
+                          "if you want this version, change `python` in your asaman settings",
+                          List.of("python = \"" + pinnedVersion + "\"")))));
     }
   }
 

@@ -92,7 +92,7 @@ public final class RustCrateProvider {
         && !vendoredCrates.generatedLocks().isEmpty()
         && warnedPackages.add(source.subject())) {
       listener.warn(
-          source.subject() + ": has no Cargo.lock, so asaman chose the versions of its crates",
+          source.subject() + " has no Cargo.lock, so the versions of its Rust crates may change",
           pinningHint(source));
     }
     return Optional.of(vendoredCrates);
@@ -106,9 +106,9 @@ public final class RustCrateProvider {
   private static Hint pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
-          Hint.of("pin them with asaman lock and a requirements file");
-      case FOLDER -> Hint.of("to pin them, run cargo generate-lockfile and commit Cargo.lock");
-      case PROJECT_SDIST -> Hint.of("to pin them, include Cargo.lock in your source distribution");
+          Hint.of("to lock them, list the package in a requirements file and run `asaman lock`");
+      case FOLDER -> Hint.of("to lock them, run `cargo generate-lockfile` and commit Cargo.lock");
+      case PROJECT_SDIST -> Hint.of("to lock them, include Cargo.lock in your source distribution");
     };
   }
 
@@ -120,8 +120,8 @@ public final class RustCrateProvider {
     if (vendoredCrates.usesGit()) {
       throw AsamanException.badFile(
           source.subject(),
-          "has a crate from git, which a bundle cannot hold",
-          Hint.of("leave it out, and build it with a network"));
+          "an offline bundle cannot include its Rust crates from git",
+          Hint.of("remove the package from the bundle's requirements, and build it online"));
     }
     vendoredCrates
         .crates()
@@ -145,7 +145,7 @@ public final class RustCrateProvider {
       throw new AsamanException(
           new Problem.StaleLock(
               pinFile,
-              source.subject() + ": its Cargo.lock has different crates",
+              source.subject() + ": its Cargo.lock does not match the locked Rust crates",
               source.name().value()));
     }
     return vendoredCrates;

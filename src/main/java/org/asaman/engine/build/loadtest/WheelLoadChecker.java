@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFailureHint;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.action.BuildAction;
@@ -111,40 +112,39 @@ public record WheelLoadChecker(
               defect.get().toString(),
               importedModules,
               settingsHint.flatMap(BuildFailureHint::suggestedSettings));
-      String message = "does not load: " + defect.get();
+      String summary = "the built wheel does not load";
       if (system.rules().requiresLoadTest() && !isDisabled) {
-        BuildFailureHint hint =
-            settingsHint.orElseGet(
-                () -> BuildFailureHint.of(manualFixHints(defect.get(), source), Optional.empty()));
+        Message message =
+            Message.of(system.buildStrategy().describeFailure(summary))
+                .withCause(defect.get().toString());
         return new Verdict(
             failedResult,
             Optional.of(
                 new Problem.BuildFailed(
                     source.subject(),
-                    Message.of(system.buildStrategy().describeFailure(message))
-                        .withHints(hint.hints()),
+                    settingsHint
+                        .map(hint -> hint.addTo(message))
+                        .orElseGet(() -> message.withHints(manualFixHints(defect.get(), source))),
                     List.of(),
                     response.logPath(),
-                    hint.suggestedSettings())));
+                    failedResult.advice())));
       }
-
       listener.warn(
-          source.subject()
-              + ": "
-              + message
-              + (isDisabled
-                  ? ""
-                  : "; try asaman lock --hermetic --upgrade, or "
-                      + SdistFinder.onlyBinaryHint(wheel.name()).oneLine()));
+          Message.of(summary)
+              .at(source.subject())
+              .withCause(defect.get().toString())
+              .withHints(
+                  isDisabled
+                      ? List.of(BuildHints.TEST_MANUALLY)
+                      : List.of(
+                          BuildHints.hermeticUpgrade("to use conda-forge's libraries"),
+                          SdistFinder.onlyBinaryHint(wheel.name()))));
       return new Verdict(failedResult, Optional.empty());
     }
     if (failures.isEmpty()) {
       return isDisabled
           ? reportSkipped(
-              source.release(),
-              "the setting 'imports' names no module",
-              importedModules,
-              Severity.NOTE)
+              source.release(), "its `imports` setting is empty", importedModules, Severity.NOTE)
           : new Verdict(
               new WheelLoadResult(WheelLoadResult.Status.LOADS, "", importedModules),
               Optional.empty());
@@ -178,7 +178,7 @@ public record WheelLoadChecker(
       Verdict _ =
           reportSkipped(
               release,
-              "it has more than "
+              "it is larger than "
                   + ProblemFormatter.formatMegabytes(MAX_TOTAL_WHEEL_BYTES)
                   + " with its dependencies",
               List.of(),
@@ -203,8 +203,10 @@ public record WheelLoadChecker(
             Verdict _ = reportSkipped(release, message, List.of(), Severity.NOTE);
           } else {
             listener.warn(
-                "%s: the published %s does not load: %s; check that it works for you"
-                    .formatted(release.displayName(), name.fileName(), message));
+                Message.of(release.displayName() + ": the published wheel does not load")
+                    .withCause(message)
+                    .withDetail("wheel: " + name.fileName())
+                    .withHints(BuildHints.TEST_MANUALLY));
           }
         });
   }
@@ -250,11 +252,14 @@ public record WheelLoadChecker(
     return defect.map(failure ->
         new Problem.BuildFailed(
             release.displayName(),
-            "does not load in " + python + ": " + failure,
+            Message.of("its wheel, built with another Python, does not load in " + python)
+                .withCause(failure.toString())
+                .withHints(
+                    Hint.of("upgrade the package"),
+                    SdistFinder.onlyBinaryHint(release.name().value())),
             List.of(),
             response.logPath(),
-            Hint.of(
-                "update it, or " + SdistFinder.onlyBinaryHint(release.name().value()).oneLine())));
+            Optional.empty()));
   }
 
   /// Returns the package's `imports` setting, which lists the modules to test.
@@ -308,7 +313,7 @@ public record WheelLoadChecker(
       listener.onEvent(new ProgressEvent.UncacheableRun());
       String logPath = logs.save(release, result).toString();
       return Response.skipped(
-          "the test itself ended with the exit code " + result.exitCode() + "; see " + logPath,
+          "the import test exited with code " + result.exitCode() + " (log: " + logPath + ")",
           logPath);
     }
     List<WheelLoadFailure> failures =
@@ -335,7 +340,7 @@ public record WheelLoadChecker(
   private static String describeMissing(DependencyWheelFinder.Dependencies dependencies) {
     return dependencies.missing().isEmpty()
         ? ""
-        : " (this run has no "
+        : " (tested without "
             + ProblemFormatter.abbreviateList(
                 dependencies.missing().stream().map(ProjectName::value).toList(), 5)
             + ")";
@@ -356,23 +361,24 @@ public record WheelLoadChecker(
     return isExpected ? Severity.NOTE : Severity.WARNING;
   }
 
+  /// Returns the message for an import test that was skipped or inconclusive.
+  public static Message untestedMessage(String subject) {
+    return Message.of(
+        "could not confirm that " + subject + " can be imported", BuildHints.TEST_MANUALLY);
+  }
+
   private Verdict reportSkipped(
       Release release, String reason, List<String> importedModules, Severity severity) {
-    String message = release.displayName() + ": not tried, as " + reason;
-    listener.onEvent(
-        severity == Severity.NOTE
-            ? new ProgressEvent.Note(message)
-            : new ProgressEvent.Warning(
-                message
-                    + "; check that it works for you"
-                    + system
-                        .rules()
-                        .defaults(system.python().target().platform())
-                        .reasons(release)
-                        .stream()
-                        .findFirst()
-                        .map(". "::concat)
-                        .orElse("")));
+    Message message = untestedMessage(release.displayName()).withCause(reason);
+    if (severity == Severity.NOTE) {
+      listener.note(message);
+    } else {
+      listener.warn(
+          message.withDetails(
+              system.rules().defaults(system.python().target().platform()).reasons(release).stream()
+                  .limit(1)
+                  .toList()));
+    }
     return new Verdict(
         new WheelLoadResult(WheelLoadResult.Status.NOT_TRIED, reason, importedModules),
         Optional.empty());
@@ -428,29 +434,33 @@ public record WheelLoadChecker(
   private List<Hint> manualFixHints(WheelLoadFailure defect, SourcePackage source) {
     Hint systemLibraryHint =
         source.settingsHint(
-            "to take it from the system that runs the wheel",
+            "to load the library from the system at run time",
             Map.of("system-libraries", List.of(defect.detail())));
     return switch (defect.kind()) {
       case EMBEDS_PYTHON ->
           List.of(
-              Hint.of(
-                  "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false"));
+              Hint.of("use another package, as this one works only with the Python that built it"),
+              Hint.snippet(
+                  "or, to build with this machine's Python, set in your `asaman sync` settings",
+                  List.of("hermetic = false")));
       case LIBRARY ->
           List.of(
               source.settingsHint(
-                  "to copy it to where the package looks for it", includeSettings(defect, source)),
+                  "to copy the library into the wheel", includeSettings(defect, source)),
               systemLibraryHint);
       case OPENED_LIBRARY ->
           List.of(
               systemLibraryHint,
               source.settingsHint(
-                  "or else, if the package also looks in a folder of its own",
+                  "or, if the package also searches its own directory",
                   includeSettings(defect, source)));
       default ->
           List.of(
               logs.workaroundHint(source),
-              Hint.of("or set libraries, environment or patches in " + source.settingsLocation()),
-              source.settingsHint("if the wheel works for you", Map.of("imports", List.of())));
+              Hint.of(
+                  "or set `libraries`, `environment` or `patches` in " + source.settingsLocation()),
+              source.settingsHint(
+                  "to accept the wheel without the import test", Map.of("imports", List.of())));
     };
   }
 
@@ -460,7 +470,7 @@ public record WheelLoadChecker(
         DistroPackageLookup.findCondaPackage(
                 DistroPackageLookup.Kind.LIBRARY,
                 BundledLibrary.stemOf(defect.detail()).replaceFirst("^lib", ""))
-            .orElse("the package of conda-forge that has it");
+            .orElse("CONDA-PACKAGE");
     Map<String, String> include =
         Map.of(
             libraryPath.orElse("lib/" + defect.detail()),

@@ -33,8 +33,8 @@ record WheelLoadFailure(Kind kind, String location, String detail) {
     OWN_MODULE("import %s does not find its own module %s"),
     /// A binary lacks a library or symbol when loaded on its own. It may still work as a plug-in of
     /// another program, or when started by a wrapper script.
-    NEEDS_HOST("%s does not find %s by itself"),
-    TIMEOUT("import %s takes more than %s s"),
+    NEEDS_HOST("%s does not find %s when loaded on its own"),
+    TIMEOUT("import %s timed out after %s s"),
     IMPORT_ERROR("import %s fails: %s"),
     ERROR("import %s fails: %s");
 

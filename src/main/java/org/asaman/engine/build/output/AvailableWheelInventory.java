@@ -78,7 +78,7 @@ public record AvailableWheelInventory(
     AvailableWheelInventory wheels =
         new AvailableWheelInventory(
             folder,
-            Hint.of("build it with asaman, or name the folder with -w"),
+            Hint.of("build it with asaman, or pass the directory that contains it with `-w`"),
             new TreeMap<>(),
             new ArrayList<>(),
             needsNoBuildRecord);
@@ -92,7 +92,7 @@ public record AvailableWheelInventory(
       try {
         if (!Files.isRegularFile(file)) {
           // Reading a named pipe would block forever.
-          throw new IllegalArgumentException("it is not a file");
+          throw new IllegalArgumentException("it is not a regular file");
         }
         boolean foreign =
             !builtReleases.isEmpty() && !hasRecord(file) && !needsNoBuildRecord.test(file);
@@ -103,7 +103,10 @@ public record AvailableWheelInventory(
         Release release = name.release();
         wheels.add(release, () -> validate(file, requirements, release, foreign));
       } catch (IllegalArgumentException e) {
-        wheels.warnings.add(Message.of(file + " is ignored: " + e.getMessage()));
+        wheels.warnings.add(
+            Message.of("ignoring " + file)
+                .withCause(String.valueOf(e.getMessage()))
+                .withHints(Hint.of("move it out of the wheel directory, or delete it")));
       }
     }
     return wheels;
@@ -155,9 +158,10 @@ public record AvailableWheelInventory(
     } catch (NoSuchFileException _) {
       return List.of();
     } catch (NotDirectoryException _) {
-      throw AsamanException.badFile(folder, "not a folder");
-    } catch (IOException _) {
-      throw AsamanException.badFile(folder, "cannot be listed", Hint.of("check who may read it"));
+      throw AsamanException.badFile(folder, "expected a directory of wheels, but found a file");
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          folder, "failed to list the directory", e, Hint.of("check its permissions"));
     }
   }
 
@@ -182,13 +186,15 @@ public record AvailableWheelInventory(
           .isPresent()) {
         throw AsamanException.badFile(
             file,
-            "is not the wheel that asaman built (its build record differs)",
-            Hint.of("build it again"));
+            Message.of("the file is not the wheel that asaman built")
+                .withCause("its hash differs from the one in the .build.json file next to it")
+                .withHints(Hint.of("find out what changed it, then delete it and build it again")));
       }
       return new CheckedWheel(
           file, digest.size(), Hash.sha256(digest.hash()), foreign, record, /* readable= */ true);
-    } catch (IOException _) {
-      throw AsamanException.badFile(file, "cannot be read", Hint.of("check who may read it"));
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          file, "failed to read the wheel", e, Hint.of("check its permissions"));
     }
   }
 

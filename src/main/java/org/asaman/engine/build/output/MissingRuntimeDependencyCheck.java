@@ -3,11 +3,12 @@ package org.asaman.engine.build.output;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelMetadataReader;
@@ -18,21 +19,29 @@ import org.asaman.formats.wheel.WheelName;
 public final class MissingRuntimeDependencyCheck {
   private MissingRuntimeDependencyCheck() {}
 
-  /// Returns a warning for each wheel with missing dependencies.
-  public static Stream<Message> warnings(BuildResult.InterpreterResult result) {
-    return findMissing(
-            result.outcomes().stream().flatMap(outcome -> outcome.outputFile().stream()).toList(),
-            result.interpreter().markers())
-        .entrySet()
-        .stream()
-        .map(entry ->
-            entry.getKey()
-                + " needs "
-                + entry.getValue().stream()
-                    .map(ProjectName::value)
-                    .collect(Collectors.joining(", "))
-                + ", which you did not list: pip cannot install it")
-        .map(Message::of);
+  /// Returns one warning that lists the wheels with missing dependencies, if there are any.
+  public static Optional<Message> warning(BuildResult.InterpreterResult result) {
+    List<String> details =
+        findMissing(
+                result.outcomes().stream()
+                    .flatMap(outcome -> outcome.outputFile().stream())
+                    .toList(),
+                result.interpreter().markers())
+            .entrySet()
+            .stream()
+            .map(entry ->
+                entry.getKey()
+                    + " needs "
+                    + entry.getValue().stream()
+                        .map(ProjectName::value)
+                        .collect(Collectors.joining(", ")))
+            .toList();
+    return details.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Message.of("some dependencies are not in your requirements, so they have no wheel")
+                .withDetails(details)
+                .withHints(Hint.of("add them, so that pip can install from these wheels alone")));
   }
 
   /// Maps each package to its runtime dependencies that have no wheel in `wheels`.

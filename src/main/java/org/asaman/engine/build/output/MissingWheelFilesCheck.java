@@ -4,12 +4,16 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -29,6 +33,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.NormalizedWheelFileList;
@@ -47,6 +52,8 @@ public final class MissingWheelFilesCheck {
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
   private final AtomicBoolean skipReported = new AtomicBoolean();
+  private final List<Omission> fileOmissions = new CopyOnWriteArrayList<>();
+  private final List<Omission> libraryOmissions = new CopyOnWriteArrayList<>();
 
   private final DiskCacheStore store;
   private final PackageIndexClient sdistIndex;
@@ -65,8 +72,11 @@ public final class MissingWheelFilesCheck {
     this.wheelSelector = new BestWheelSelector(system.python()::tags);
   }
 
-  /// Compares a built wheel with the wheel published on the index. Reports any files and shared
-  /// libraries that the built wheel lacks.
+  /// The files or libraries that one built wheel is missing for one reason.
+  private record Omission(String subject, String names, Message diagnosis) {}
+
+  /// Compares a built wheel with the wheel published on the index. Collects missing files and
+  /// shared libraries for [#groupedMessages].
   ///
   /// @throws AsamanException if the built wheel is empty although the published wheel has files
   WheelCheckResults check(BuiltWheel wheel) {
@@ -80,18 +90,16 @@ public final class MissingWheelFilesCheck {
     List<String> missingFiles =
         builtContents.findMissingPaths(NormalizedWheelFileList.of(publishedPaths.paths()));
     if (!missingFiles.isEmpty()) {
-      String message =
-          "lacks "
-              + ProblemFormatter.pluralize(missingFiles.size(), "file")
-              + " of the published wheel: "
-              + ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
+      String names = ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
+      Message diagnosis = diagnoseMissingFiles(wheel, missingFiles);
       if (builtContents.files().isEmpty()) {
         throw BuildLogReporter.errorWithoutLog(
             wheel.source(),
-            "its wheel is empty, and " + message,
-            missingFilesHint(wheel, missingFiles));
+            Message.of("its wheel is empty, but the published wheel has files")
+                .withCause(diagnosis)
+                .withDetail("missing: " + names));
       }
-      listener.warn(wheel.subject() + ": " + message, missingFilesHint(wheel, missingFiles));
+      fileOmissions.add(new Omission(wheel.subject(), names, diagnosis));
     }
     List<String> missingLibraries = publishedPaths.librariesNotIn(paths);
     Supplier<PublishedWheelFileList> pinnedLibraries =
@@ -105,18 +113,48 @@ public final class MissingWheelFilesCheck {
     missingLibraries.stream()
         .collect(
             Collectors.groupingBy(
-                library -> missingLibraryHint(wheel, paths, pinnedLibraries, library),
-                () -> new TreeMap<Hint, List<String>>(Comparator.comparing(Hint::oneLine)),
-                Collectors.toList()))
-        .forEach((hint, names) ->
-            listener.note(
-                "%s: only the published wheel bundles %s"
-                    .formatted(
-                        wheel.subject(),
-                        ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES)),
-                hint));
+                library -> diagnoseMissingLibrary(wheel, paths, pinnedLibraries, library)))
+        .forEach((diagnosis, names) ->
+            libraryOmissions.add(
+                new Omission(
+                    wheel.subject(),
+                    ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES),
+                    diagnosis)));
     return new WheelCheckResults(
         Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
+  }
+
+  /// Returns warnings about missing files and notes about missing libraries, one for each cause.
+  List<ProgressEvent> groupedMessages() {
+    return Stream.<ProgressEvent>concat(
+            groupByCause(fileOmissions, "files").map(ProgressEvent.Warning::new),
+            groupByCause(libraryOmissions, "shared libraries").map(ProgressEvent.Note::new))
+        .toList();
+  }
+
+  private static Stream<Message> groupByCause(List<Omission> omissions, String noun) {
+    return omissions.stream()
+        .distinct()
+        .sorted(Comparator.comparing(Omission::subject))
+        .collect(
+            Collectors.groupingBy(
+                omission -> omission.diagnosis().summary(), TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(group -> describeGroup(group, noun));
+  }
+
+  /// Lists every package of the group, and shows the hints for the first one as an example.
+  private static Message describeGroup(List<Omission> group, String noun) {
+    return Message.of(
+            group.size() == 1
+                ? "a built wheel is missing " + noun + " that the published wheel has"
+                : "%d built wheels are missing %s that the published wheels have"
+                    .formatted(group.size(), noun))
+        .withCause(group.getFirst().diagnosis())
+        .withDetails(
+            group.stream().map(omission -> omission.subject() + ": " + omission.names()).toList())
+        .withHints(Hint.onlyIf(group.size() > 1, "do the same for the other packages, if needed"));
   }
 
   /// Returns advice about a shared library that is in the published wheel but missing from the
@@ -124,54 +162,68 @@ public final class MissingWheelFilesCheck {
   ///
   /// The usual advice is to add the library to the `libraries` setting. If the library was already
   /// available to the build, the advice is to use the published wheel.
-  private Hint missingLibraryHint(
+  private Message diagnoseMissingLibrary(
       BuiltWheel wheel,
       List<String> paths,
       Supplier<PublishedWheelFileList> pinnedLibraries,
       String library) {
     if (!system.bundlesLibraries()) {
-      return Hint.of("this one does without them, or takes them from your system");
+      return Message.of(
+          "the build either does not use them, or links to those of your system",
+          publishedWheelHint(wheel));
     }
     if (library.startsWith("libbrotli")
         && new PublishedWheelFileList(paths).hasLibrary("libfreetype.so")) {
-      return Hint.of(
-          "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
-              + publishedWheelHint(wheel).oneLine());
+      return Message.of(
+          "conda-forge's FreeType is built without them, so WOFF2 fonts do not work",
+          publishedWheelHint(wheel));
     }
     return pinnedLibraries.get().hasLibrary(library + ".so")
-        ? Hint.of(
-            "this build had them and did not use them, so if you miss a feature, "
-                + publishedWheelHint(wheel).oneLine())
-        : Hint.of("if you miss a feature, set 'libraries' in " + wheel.source().settingsLocation());
+        ? Message.of(
+            "the build had them but did not use them, so a feature may be missing",
+            publishedWheelHint(wheel))
+        : Message.of(
+            "they were not available to the build, so a feature may be missing",
+            wheel
+                .source()
+                .settingsHint(
+                    "if you need one from conda-forge",
+                    Map.of("libraries", List.of("CONDA-PACKAGE"))));
   }
 
   private Hint publishedWheelHint(BuiltWheel wheel) {
     return system.buildStrategy().onlyBinaryHint(wheel.release().name());
   }
 
-  private Hint missingFilesHint(BuiltWheel wheel, List<String> missingFiles) {
+  private Message diagnoseMissingFiles(BuiltWheel wheel, List<String> missingFiles) {
     Hint fallbackHint = publishedWheelHint(wheel);
     if (missingFiles.stream().anyMatch(NormalizedWheelFileList::isExtensionModule)) {
-      return Hint.of(
-          "its build probably missed a library, a compiler or a switch; "
-              + system
-                  .distroPackageLookup()
-                  .missingExtensionHint(wheel.source().settingsLocation())
-                  .oneLine()
-              + ", or "
-              + fallbackHint.oneLine());
+      return Message.of(
+          "the build probably needs a library, a compiler or a build option to compile them",
+          system.distroPackageLookup().missingExtensionHint(wheel.source().settingsLocation()),
+          fallbackHint);
     }
     SourcePackage.SdistFile sdist = wheel.source().sdist();
     Set<String> sdistPaths =
         SdistFileListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
     return sdistPaths.stream()
             .anyMatch(path -> ("/" + path).endsWith("/" + missingFiles.getFirst()))
-        ? Hint.of(
-            "its build backend probably needs a git checkout or other build tools to find them; set extra-build-requires or patches for it, or "
-                + fallbackHint.oneLine())
-        : Hint.of(
-            "its sdist does not have them; if you need them, add them with the setting sources, or "
-                + fallbackHint.oneLine());
+        ? Message.of(
+            "the build backend probably needs a git checkout or a plugin to find them",
+            fallbackHint,
+            wheel
+                .source()
+                .settingsHint(
+                    "to build with a plugin", Map.of("extra-build-requires", List.of("PLUGIN"))),
+            Hint.of("or fix the build with `patches` in the same table"))
+        : Message.of(
+            "the source distribution does not contain them",
+            fallbackHint,
+            wheel
+                .source()
+                .settingsHint(
+                    "or, to supply the files yourself",
+                    Map.of("sources", BuildHints.SOURCES_TEMPLATE)));
   }
 
   PublishedWheelFileList publishedPaths(SourcePackage source) {
@@ -209,10 +261,10 @@ public final class MissingWheelFilesCheck {
           wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(List.of());
       if (wheel.isPresent() && names.isEmpty()) {
         listener.verbose(
-            source.subject()
-                + " is not compared: its published wheel is too large or cannot be read");
+            Message.of("skipped checking " + source.subject() + " for missing files")
+                .withCause("the published wheel to compare with is too large or unreadable"));
       } else if (wheel.isEmpty() && sdistIndex.isIndexDisabled()) {
-        reportSkippedOnce("no index is used");
+        reportSkippedOnce("this run uses no index");
       } else if (!sdistIndex.isIndexDisabled()) {
         store.putValue(
             wheel.isEmpty() ? noWheelKey : Digest.ofUtf8(cacheKey), String.join("\0", names));
@@ -221,7 +273,7 @@ public final class MissingWheelFilesCheck {
     } catch (AsamanException | MachineSetupException _) {
       indexUnreachable.set(true);
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      reportSkippedOnce("the index does not answer");
+      reportSkippedOnce("a request to the index failed");
       return List.of();
     }
   }
@@ -246,9 +298,8 @@ public final class MissingWheelFilesCheck {
   private void reportSkippedOnce(String reason) {
     if (!skipReported.getAndSet(true)) {
       listener.note(
-          "wheels are not compared with the published ones, as "
-              + reason
-              + "; they may lack modules");
+          Message.of("cannot check that the built wheels have all modules of the published wheels")
+              .withCause(reason));
     }
   }
 }

@@ -35,7 +35,8 @@ public final class OutputFolder {
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
   private static final Duration MAX_TEMP_FILE_AGE = Duration.ofDays(1);
-  private static final Hint HINT = Hint.of("correct that, or choose another output folder");
+  private static final Hint HINT =
+      Hint.of("check its permissions and free space, or choose another output directory");
 
   private final Path folder;
   private final Path recordFolder;
@@ -56,7 +57,7 @@ public final class OutputFolder {
       user = FilePermissions.currentUser();
       StaleTempFileCleaner.removeOlderThan(folder, Instant.now().minus(MAX_TEMP_FILE_AGE));
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e, HINT);
+      throw AsamanException.badFile(folder, "failed to write to the output directory", e, HINT);
     }
   }
 
@@ -68,9 +69,10 @@ public final class OutputFolder {
   public Path write(String fileName, Digest wheel, Digest record) {
     Digest previousDigest = writtenWheels.putIfAbsent(fileName, wheel);
     if (previousDigest != null && !previousDigest.equals(wheel)) {
-      throw AsamanException.badWheel(
+      throw AsamanException.badFile(
           fileName,
-          "was built twice with different content; keep only one of the two requirements");
+          "the wheel was built twice with different content",
+          Hint.of("keep only one of the two requirements that produce it"));
     }
     Path recordFile = write(recordFolder.resolve(fileName + BuildRecord.SUFFIX), record);
     if (!recordFolder.equals(folder)) {

@@ -28,6 +28,7 @@ import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
@@ -38,11 +39,13 @@ import org.asaman.formats.wheel.WheelTag;
 /// Checks each built wheel, tests that its native modules can be imported, and writes it to the
 /// output folder.
 ///
+/// @param isAllOrNothing true if one failed package discards all wheels, as in `asaman sync`
 /// @param supportedTags the wheel tags that the target Python supports
 public record ValidatingWheelWriter(
     DiskCacheStore store,
     OutputFolder output,
     OutputFolderLayout layout,
+    boolean isAllOrNothing,
     WheelBuilder builder,
     MissingWheelFilesCheck incompleteCheck,
     PublishedWheelDownloader wheelDownloader,
@@ -88,7 +91,14 @@ public record ValidatingWheelWriter(
     List<PendingOutcome> outcomes = new ArrayList<>(buildOutcomes);
     downloadPublished(publishedPlans)
         .forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
-    return ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
+    List<PackageBuildOutcome> results = ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
+    // Discarded wheels are checked again by the retry, which then reports what they are missing.
+    boolean areWheelsDiscarded =
+        isAllOrNothing && results.stream().anyMatch(PackageBuildOutcome.Failed.class::isInstance);
+    for (ProgressEvent message : incompleteCheck.groupedMessages()) {
+      listener.onEvent(areWheelsDiscarded ? new ProgressEvent.VerboseMessage(message) : message);
+    }
+    return results;
   }
 
   /// Test-imports wheels that several Python versions share, such as `abi3` wheels. They were built
@@ -116,7 +126,9 @@ public record ValidatingWheelWriter(
       try {
         loadChecker.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
       } catch (AsamanException e) {
-        listener.warn(wheel.subject() + ": not tried: " + ProblemFormatter.oneLine(e.problem()));
+        listener.warn(
+            WheelLoadChecker.untestedMessage(wheel.subject())
+                .withCause(ProblemFormatter.message(e.problem())));
       }
     }
     return outcome;
@@ -259,8 +271,8 @@ public record ValidatingWheelWriter(
     if (layout == OutputFolderLayout.RELEASE
         && output.wouldReplace(sdist.fileName(), sdist.digest())) {
       listener.note(
-          sdist.fileName()
-              + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python");
+          "replaced " + sdist.fileName() + ", which had different content",
+          Hint.of("build all wheels of a release in one run, with one `--python` for each Python"));
     }
     Path _ = output.write(sdist.fileName(), sdist.digest());
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
@@ -15,6 +16,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
@@ -39,29 +41,33 @@ public record WheelWarningReporter(
         .ifPresent(cutoff ->
             warnings.add(
                 Message.of(
-                    (wheel.source().sdist().uploadTime().isEmpty()
-                            ? "its upload date is not known"
-                            : "your settings fit no earlier date")
-                        + ", so it uses the build tools of "
-                        + cutoff.instant().toString().substring(0, 10)
-                        + (wheel.source().sdist().url().isPresent()
-                            ? "; asaman lock pins them"
-                            : "; choose a date with --exclude-newer"))));
+                        "its build dependencies are the latest as of %s, and may change"
+                            .formatted(cutoff.instant().toString().substring(0, 10)))
+                    .withCause(
+                        wheel.source().sdist().uploadTime().isEmpty()
+                            ? "the upload date of its sdist is unknown"
+                            : "no older versions satisfy your settings")
+                    .withHints(
+                        wheel.source().sdist().url().isPresent()
+                            ? Hint.of("to lock them, run `asaman lock` on your requirements")
+                            : Hint.of("pass a fixed date with `--exclude-newer`"))));
     if (!hasBuildLock) {
       warnings.addAll(wheel.attempt().requirements().cutoffWarnings(index));
     }
     if (wheel.source().config().allowsNetwork()) {
       warnings.add(
           Message.of(
-              "was built with network access (allow-network): nobody checked what it downloaded"));
+              "the build had network access, and its downloads were not verified",
+              Hint.of("replace its `allow-network` setting with `sources`, which checks hashes")));
     }
 
     wheel.warnings().forEach(warning -> warnings.add(Message.of(warning)));
     if (!wheel.prebuiltBinaries().isEmpty()) {
       warnings.add(
-          Message.of(
-              "its build only copied machine code from the sdist, so nobody here compiled it: "
-                  + ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES)));
+          Message.of("the wheel has prebuilt binaries from the sdist, not compiled here")
+              .withDetail(
+                  ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES))
+              .withHints(Hint.of("use the wheel only if you trust the publisher of these files")));
     }
     PackageBuildConfig settings = wheel.source().config();
     if (!rules.bundlesExtraFiles()
@@ -69,28 +75,34 @@ public record WheelWarningReporter(
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(
           Message.of(
-              "'include' and 'system-libraries' change nothing here; run asaman lock --hermetic --upgrade"));
+              "this build ignores the `include` and `system-libraries` settings",
+              BuildHints.hermeticUpgrade("to apply them")));
     }
     WheelName name = WheelName.parse(wheel.fileName());
     if (settings.autoBuildTag()
         ? !name.hasAutoBuildTag()
         : settings.get(PackageSettings.BUILD_TAG).isPresent()
             && !settings.get(PackageSettings.BUILD_TAG).equals(name.build())) {
-      warnings.add(Message.of("'build-tag' changes nothing in a raw wheel"));
+      warnings.add(
+          Message.of(
+              "the `build-tag` setting is ignored for raw (unmodified) wheels",
+              Hint.of("remove `build-tag`, or build without the `raw` option")));
     }
     bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isGpl)
         .ifPresent(names ->
             warnings.add(
-                Message.of(
-                    "bundles code under the GPL, whose terms apply if you pass the wheel on: "
-                        + names)));
+                Message.of("the wheel bundles code under the GPL")
+                    .withDetail(names)
+                    .withHints(
+                        Hint.of("check the license terms before you distribute the wheel"))));
     warnings.forEach(warning -> listener.warn(warning.at(wheel.subject())));
     bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isMissingLicenseText)
         .map(names ->
             new ProgressEvent.Warning(
-                wheel.subject()
-                    + ": lacks a licence text, as conda-forge's package has none: "
-                    + names))
+                Message.of("the wheel bundles libraries without their license text")
+                    .at(wheel.subject())
+                    .withCause("conda-forge provides none for " + names)
+                    .withHints(Hint.of("include the license text if you distribute the wheel"))))
         .ifPresent(warning -> listener.onEvent(new ProgressEvent.VerboseMessage(warning)));
   }
 

@@ -7,7 +7,9 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Hash;
 
 /// Warns if the index has yanked a release that was just built.
@@ -40,12 +42,15 @@ public final class YankedReleaseCheck {
           .findFirst()
           .ifPresent(reason ->
               listener.warn(
-                  wheel.subject()
-                      + ": the index has yanked this release"
-                      + (reason.isBlank()
-                          ? ""
-                          : " (" + DisplayTextSanitizer.truncate(reason, MAX_REASON_LENGTH) + ")")
-                      + "; lock another version"));
+                  Message.of(wheel.subject() + ": the index has yanked this release")
+                      .withDetails(
+                          reason.isBlank()
+                              ? List.of()
+                              : List.of(
+                                  "reason: "
+                                      + DisplayTextSanitizer.truncate(reason, MAX_REASON_LENGTH)))
+                      .withHints(
+                          Hint.of("update your lock file or requirements to another version"))));
     } catch (AsamanException | MachineSetupException _) {
       indexUnreachable = true;
     }

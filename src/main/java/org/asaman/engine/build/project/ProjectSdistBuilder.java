@@ -31,6 +31,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Builds an sdist from a project folder. If the sdist is meant for publishing, also warns about
@@ -177,8 +178,8 @@ public record ProjectSdistBuilder(
         && !snapshot.source().buildRequirements().isEmpty()) {
       listener.warn(
           snapshot.source().subject()
-              + " uses today's build tools; to pin them, run asaman lock "
-              + plan.folder());
+              + " uses the latest build dependencies, so later builds may differ",
+          Hint.command("to lock them, run", "asaman", "lock", plan.folder()));
     }
     return cutoff;
   }
@@ -189,7 +190,11 @@ public record ProjectSdistBuilder(
         || !source.config().wheelLockLines().isEmpty()
         || !source.installer().extraRequires().isEmpty()) {
       listener.warn(
-          "asaman verify does not apply your build variables, config-settings, include, system-libraries, build-tag or extra build dependencies, so this release may not match; move them into the build backend's own settings");
+          Message.of("others may be unable to reproduce this release with `asaman verify`")
+              .withCause("that command ignores these settings, and your build uses at least one")
+              .withDetail("environment variables, extra build dependencies, `config-settings`,")
+              .withDetail("`include`, `system-libraries`, `build-tag`")
+              .withHints(Hint.of("move them into the build backend's own configuration")));
     }
   }
 
@@ -197,13 +202,16 @@ public record ProjectSdistBuilder(
     if (checkout.readCommitTime().isEmpty()) {
       listener.warn(
           sdist.subject()
-              + " has no git commit, so nobody can compare this release with a repository");
+              + " has no git commit, so nobody can compare this release with a repository",
+          Hint.of("commit the project to git, and build it again"));
       return;
     }
     warnAboutFiles(
-        "uncommitted changes", checkout.findUncommittedChanges(), Hint.of("commit or undo them"));
+        "the project has uncommitted changes",
+        checkout.findUncommittedChanges(),
+        Hint.of("commit or undo them"));
     warnAboutFiles(
-        "untracked files in " + sdist.fileName(),
+        sdist.fileName() + " contains untracked files",
         checkout.findUntrackedFiles(
             SdistFileListing.read(sdist.fileName(), sdist.digest(), resources.store())),
         Hint.of("commit or remove them"));
@@ -213,8 +221,8 @@ public record ProjectSdistBuilder(
     if (!files.isEmpty()) {
 
       listener.warn(
-          description + ": " + ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES),
-          Hint.of(hint.text() + ", or another clone may give other bytes"));
+          Message.of(description + ", so a fresh clone may build differently", hint)
+              .withDetail(ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES)));
     }
   }
 }

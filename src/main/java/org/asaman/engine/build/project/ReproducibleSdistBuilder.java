@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
@@ -28,6 +29,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Builds an sdist by calling the build backend in the sandbox, and rewrites the archive in
@@ -81,9 +83,9 @@ public record ReproducibleSdistBuilder(
                     result,
                     result.exitCode() != 0
                             && BuildBackendResponse.fromResult(result, store)
-                                instanceof BuildBackendResponse.Failed(String reason)
+                                instanceof BuildBackendResponse.Failed(Message reason)
                         ? reason
-                        : "the build backend made no source distribution"))
+                        : Message.of("the build backend produced no source distribution")))
             .digest();
     Path folder = store.createTempFolder(SDIST);
     try {
@@ -101,7 +103,8 @@ public record ReproducibleSdistBuilder(
           ? new AsamanException(new Problem.BadArchive(fileName, member, message), e)
           : e;
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "cannot be written", e);
+      throw AsamanException.badFile(
+          folder, "failed to write the source distribution", e, BuildHints.CHECK_CACHE);
     } finally {
       store.deleteTempFolder(folder);
     }

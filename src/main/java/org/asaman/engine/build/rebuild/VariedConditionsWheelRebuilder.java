@@ -33,6 +33,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -189,14 +190,16 @@ public record VariedConditionsWheelRebuilder(
       // built the original wheel. A malicious server could use that step to make the two wheels
       // match.
       return new RebuildResult.Failure(
-          "a repaired wheel can be compared with one server at a time only");
+          "a wheel with bundled shared libraries can be compared with only one server at a time");
     }
     if (wheel.source().config().allowsNetwork()) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              wheel.subject()
-                  + " may use the network (allow-network), and builds on a server have none",
-              Hint.of("run asaman stress without --remote")));
+              Message.of("cannot rebuild " + wheel.subject() + " on a build server")
+                  .withCause(
+                      "it has the `allow-network` setting, but remote builds have no network")
+                  .withHints(Hint.of("run `asaman stress` without `--remote`")),
+              /* optional= */ false));
     }
 
     SystemToolchain remoteToolchain =
@@ -227,12 +230,12 @@ public record VariedConditionsWheelRebuilder(
       case BuildBackendResponse.Built rawWheel -> postProcess(original, rawWheel, variant);
       case BuildBackendResponse.Requires(var requirements) ->
           new RebuildResult.Failure(
-              "its backend asks for other build tools: "
+              "its build backend requested different build dependencies: "
                   + BuildBackendResponse.abbreviate(requirements));
-      case BuildBackendResponse.Failed(String message) -> {
+      case BuildBackendResponse.Failed(Message message) -> {
         List<String> lines = wheelBuilder.logs().explain(original.source(), result).lines();
         yield new RebuildResult.Failure(
-            lines.isEmpty() ? message : message + ": " + lines.getLast());
+            (lines.isEmpty() ? message : message.withCause(lines.getLast())).oneLine());
       }
     };
   }

@@ -49,8 +49,9 @@ public record AuditwheelDownloader(
     String subject = PINS.getFirst().name() + " " + PINS.getFirst().version();
     if (Version.parse(interpreter.version()).compareTo(MIN_PYTHON_VERSION) < 0) {
       throw interpreter.unsuitableError(
-          "is too old for --repair: " + subject + " needs Python " + MIN_PYTHON_VERSION,
-          Hint.of("build without --repair, or with a newer --python"));
+          "bundling shared libraries with %s needs Python %s or newer"
+              .formatted(subject, MIN_PYTHON_VERSION),
+          Hint.of("pass a newer Python with `--python`, or build without `--repair`"));
     }
     List<BuildToolWheel> cachedWheels =
         offlineSource.isPresent() && system.bundlesLibraries()
@@ -64,10 +65,10 @@ public record AuditwheelDownloader(
       throw offlineSource.isPresent() && !(e.problem() instanceof Problem.HashMismatch)
           ? new AsamanException(
               new Problem.NotFound(
-                  subject + " and what it needs",
+                  subject + " and its dependencies",
                   offlineSource.get(),
                   Hint.of(
-                      "use --repair once with an index and the same --cache-dir, which then has them")),
+                      "to cache them, build once online with `--repair` and the same `--cache-dir`")),
               e)
           : e;
     }

@@ -10,6 +10,7 @@ import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.execution.action.BuildAction;
@@ -68,7 +69,7 @@ public record AuditwheelRunner(
       throw repairError(
           source,
           result.exitCode() == BuildActionExecutor.TIMED_OUT
-              ? "timed out; allow more time with --timeout SECONDS"
+              ? "timed out"
               : "failed (exit code " + result.exitCode() + ")",
           result);
     }
@@ -77,7 +78,7 @@ public record AuditwheelRunner(
     }
     JsonNode json =
         BuildBackendResponse.readJson(result, responseFile, store)
-            .orElseThrow(() -> repairError(source, "gave no answer", result));
+            .orElseThrow(() -> repairError(source, "produced no result", result));
     return new Response(result, json, cachedResult.isPresent());
   }
 
@@ -143,8 +144,11 @@ public record AuditwheelRunner(
     return new AsamanException(
         new Problem.BuildFailed(
             source.subject(),
-            "repairing the wheel " + description,
+            "bundling shared libraries with auditwheel " + description,
             logLines.subList(Math.max(0, logLines.size() - 5), logLines.size()),
-            store.verifiedPath(result.log()).toString()));
+            store.verifiedPath(result.log()).toString(),
+            result.exitCode() == BuildActionExecutor.TIMED_OUT
+                ? BuildHints.RAISE_TIMEOUT
+                : BuildHints.READ_LOG));
   }
 }

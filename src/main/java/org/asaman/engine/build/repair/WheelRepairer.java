@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.build.frontend.BuildLogReporter;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
@@ -23,6 +24,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import tools.jackson.databind.JsonNode;
 
 /// Repairs platform wheels with auditwheel and strips their binaries, after the build.
@@ -133,7 +135,7 @@ public record WheelRepairer(
             .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
             .filter(_ -> fileName.endsWith(".whl"))
             .map(BuildActionResult.OutputFile::digest)
-            .orElseThrow(() -> runner.repairError(source, "left no wheel", response.result()));
+            .orElseThrow(() -> runner.repairError(source, "produced no wheel", response.result()));
     List<RepairedWheel.BundledPackage> bundledPackages =
         response
             .json()
@@ -182,11 +184,17 @@ public record WheelRepairer(
     if (json.has("refused")) {
       throw BuildLogReporter.errorWithoutLog(
           source,
-          "cannot be repaired"
-              + (platform.equals(WheelRepairSettings.AUTO) ? "" : " to " + platform)
-              + ": "
-              + json.path("refused").asString(""),
-          json.path("hint").asString("").lines().limit(1).map(Hint::of).toArray(Hint[]::new));
+          Message.of(
+                  "auditwheel cannot make the wheel portable"
+                      + (platform.equals(WheelRepairSettings.AUTO) ? "" : " to " + platform))
+              .withCause(json.path("refused").asString(""))
+              .withHints(
+                  json.path("hint")
+                      .asString("")
+                      .lines()
+                      .findFirst()
+                      .map(Hint::of)
+                      .orElse(BuildHints.REPORT_UPSTREAM)));
     }
     List<Library> libraries = new ArrayList<>();
     for (JsonNode library : json.path("libraries")) {

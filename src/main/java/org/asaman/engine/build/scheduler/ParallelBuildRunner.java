@@ -26,6 +26,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 
 /// Builds the packages of one run concurrently, each after its build requirements. A failure stops
 /// only the packages that depend on the failed one.
@@ -137,13 +138,15 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
       }
     }
     listener.note(
-        "build tools built from source: "
-            + results.stream()
-                .skip(taskGraph.requestedCount())
-                .filter(TaskResult.Built.class::isInstance)
-                .count()
-            + "; taken as wheels: "
-            + (binaryTools.isEmpty() ? "none" : String.join(", ", binaryTools)));
+        Message.of(
+                "build dependencies built from source: "
+                    + results.stream()
+                        .skip(taskGraph.requestedCount())
+                        .filter(TaskResult.Built.class::isInstance)
+                        .count())
+            .withDetail(
+                "used as prebuilt wheels: "
+                    + (binaryTools.isEmpty() ? "none" : String.join(", ", binaryTools))));
   }
 
   @Override
@@ -197,8 +200,8 @@ public final class ParallelBuildRunner<T> implements PackageBuildPipeline.Steps 
     if (!failedPackages.isEmpty()) {
       throw BuildLogReporter.errorWithoutLog(
           source,
-          "was not built, because it needs " + String.join(", ", failedPackages),
-          Hint.of("fix that first"));
+          "it needs " + String.join(", ", failedPackages) + ", which failed to build",
+          Hint.of("fix that build failure first"));
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
@@ -26,6 +27,8 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -43,7 +46,7 @@ public record BuildToolAgeCheck(
     LockedDistributionVerifier distributionVerifier,
     ProgressListener listener) {
   private static final Hint LATER_DATE_HINT =
-      Hint.of("to allow it, set a later exclude-newer in your settings for asaman");
+      Hint.of("to allow it, set `exclude-newer` to a later date in your asaman settings");
 
   /// Throws if a build tool of `source` was uploaded to the index after the `exclude-newer` date.
   void checkTool(
@@ -76,26 +79,38 @@ public record BuildToolAgeCheck(
             .findUploadTime(
                 pins.pinFile(), release, fileForUploadTime(release, tool, pins, settings))
             .orElse(Instant.MIN);
-    String message =
-        "%s: its build tool %s was uploaded on %s, which exclude-newer rules out"
-            .formatted(source.subject(), release.displayName(), uploadTime);
+    Message message =
+        Message.of("a locked build dependency is newer than `exclude-newer` allows")
+            .withCause(
+                "%s uses %s, uploaded on %s"
+                    .formatted(source.subject(), release.displayName(), uploadTime));
     if (uploadTime.isAfter(lockedCutoff)) {
-      throw pins.pinFile().invalidPin(message);
+      throw new AsamanException(new Problem.InvalidPin(pins.pinFile(), message));
     }
     if (uploadTime.isAfter(projectCutoff)) {
-      throw pins.pinFile()
-          .invalidPin(
-              message,
-              Hint.of(
-                  "if you changed that date, run asaman "
-                      + (request.packages().isSynced() ? "sync" : "lock")),
-              LATER_DATE_HINT);
+      throw new AsamanException(
+          new Problem.InvalidPin(
+              pins.pinFile(),
+              message.withHints(
+                  relockHint("if you changed that date, run", pins), LATER_DATE_HINT)));
     }
     if (uploadTime.isAfter(currentLimit.cutoff(now))) {
       listener.warn(
-          "%s: %s; to take an older release, run asaman lock --upgrade %s"
-              .formatted(pins.file(), message, tool.name()));
+          message
+              .at(pins.file())
+              .withHints(
+                  relockHint(
+                      "to lock an older version, run", pins, "--upgrade", tool.name().value())));
     }
+  }
+
+  /// Suggests the command that maintains this build lock, with the given options.
+  private Hint relockHint(String text, PinnedVersionsOrigin.Locked pins, String... options) {
+    Stream<String> command =
+        request.packages().isSynced()
+            ? Stream.of("asaman", "sync")
+            : Stream.of("asaman", "lock", pins.pinFile().inputPath());
+    return Hint.command(text, Stream.concat(command, Stream.of(options)).toList());
   }
 
   /// During `asaman verify`, throws if the build uses a conda package that is newer than the
@@ -123,18 +138,25 @@ public record BuildToolAgeCheck(
                     Collectors.mapping(CondaPackage::displayName, Collectors.toList())));
     List<String> packageSpecificPins = tooNewByIsShared.getOrDefault(false, List.of());
     List<String> sharedPackages = tooNewByIsShared.getOrDefault(true, List.of());
+    Message message =
+        Message.of("locked conda-forge packages are newer than `exclude-newer` allows");
     if (!packageSpecificPins.isEmpty()) {
-      throw pins.pinFile()
-          .invalidPin(
-              source.subject()
-                  + ": exclude-newer rules out conda-forge's "
-                  + ProblemFormatter.abbreviateList(packageSpecificPins, 10),
-              LATER_DATE_HINT);
+      throw new AsamanException(
+          new Problem.InvalidPin(
+              pins.pinFile(),
+              message
+                  .withCause(
+                      source.subject()
+                          + " uses "
+                          + ProblemFormatter.abbreviateList(packageSpecificPins, 10))
+                  .withHints(LATER_DATE_HINT)));
     }
     if (!sharedPackages.isEmpty()) {
       listener.warn(
-          "%s: all builds use packages of conda-forge that are newer than exclude-newer (%s); to take older ones, run asaman lock --upgrade"
-              .formatted(pins.file(), ProblemFormatter.abbreviateList(sharedPackages, 3)));
+          message
+              .at(pins.file())
+              .withCause("all builds use " + ProblemFormatter.abbreviateList(sharedPackages, 3))
+              .withHints(relockHint("to lock older versions, run", pins, "--upgrade")));
     }
   }
 
@@ -199,7 +221,9 @@ public record BuildToolAgeCheck(
                 .option("--exclude-newer")
                 .map(BuildToolAgeCheck::parseExcludeNewer)
                 .orElse(installerLimit),
-        reason -> AsamanException.badFile(config.file(), reason, Hint.of("correct exclude-newer")));
+        reason ->
+            AsamanException.badFile(
+                config.file(), Message.of("invalid `exclude-newer` setting").withCause(reason)));
   }
 
   /// Parses an `exclude-newer` value, which is a date or a duration. asaman reads a date as the

@@ -199,8 +199,9 @@ public final class BuildToolWheelBuilder {
                 Requirement.parse(toolToBuild.get().toString()),
                 BuildRequirementResolver.resolutionError(
                     requester.subject(),
-                    toolToBuild.get().displayName() + " has no sdist",
-                    Hint.of("take it out of no-binary, and remove any patch for it")));
+                    toolToBuild.get().displayName()
+                        + " must be built from source, but has no sdist",
+                    Hint.of("remove it from `no-binary`, and remove any `patches` for it")));
       } catch (AsamanException e) {
         missingTool =
             new MissingTool(
@@ -305,7 +306,7 @@ public final class BuildToolWheelBuilder {
         && lockedTool.pinFile().kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK) {
       throw AsamanException.staleLock(
           lockedTool.pinFile(),
-          "it does not pin the build of the tool " + pin.release().displayName());
+          "it has no entry for building the build dependency " + pin.release().displayName());
     }
     return build(requester, name, new PackageBuildPlan(request, lockedTool.entry(), installer))
         .toPin();
@@ -343,7 +344,9 @@ public final class BuildToolWheelBuilder {
     AsamanException staleLockError() {
       return AsamanException.staleLock(
           pinFile,
-          "its build tool " + release.displayName() + " is not the one that your project names");
+          "the locked build dependency "
+              + release.displayName()
+              + " is not the one that your project specifies");
     }
   }
 
@@ -402,11 +405,11 @@ public final class BuildToolWheelBuilder {
                 BuildRequirementResolver.resolutionError(
                     requester.subject(),
                     location.declaredIn()
-                        + " says that "
+                        + " gives "
                         + name
-                        + " is not from an index, and this run has no source of it",
-                    Hint.of(
-                        "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]")));
+                        + " a URL or path source, which is not among the packages to build",
+                    Hint.of("add its git commit or archive URL to your locked dependencies"),
+                    Hint.of("or set its `path` in [tool.uv.sources]")));
     if (line.target().fileName().filter(ArchiveFileExtensions::isWheel).isPresent()) {
       return downloadWheel(
           new WheelDownloadPlan(
@@ -508,11 +511,19 @@ public final class BuildToolWheelBuilder {
       ProjectName name,
       Object sourceKey,
       ValueOrProblem.Step<BuiltWheel> buildStep) {
-    if (buildStack.contains(name.value()) || buildStack.size() == MAX_BUILD_DEPTH) {
-      throw BuildRequirementResolver.resolutionError(
-          requester.subject(),
-          "these tools need each other to be built: " + String.join(", ", buildStack) + ", " + name,
-          Hint.of("let one of them be a wheel of your index"));
+    boolean isCycle = buildStack.contains(name.value());
+    if (isCycle || buildStack.size() == MAX_BUILD_DEPTH) {
+      throw new AsamanException(
+          new Problem.UnresolvedBuildRequirements(
+              requester.subject(),
+              List.of(
+                  isCycle
+                      ? "these build dependencies need each other to be built:"
+                      : "source builds of build dependencies are nested more than %d levels deep:"
+                          .formatted(MAX_BUILD_DEPTH),
+                  String.join(" -> ", buildStack) + " -> " + name),
+              Hint.of(
+                  "provide a wheel for one of them on your index, and keep it out of `no-binary`")));
     }
     ValueOrProblem<BuildToolWheel> result = resultsBySource.get(sourceKey);
     if (result == null) {
@@ -539,10 +550,13 @@ public final class BuildToolWheelBuilder {
   private BuildToolWheel rememberBuiltTool(BuiltWheel wheel, ProjectName name) {
     if (!wheel.source().name().equals(name)) {
       throw AsamanException.badFile(
-          wheel.subject(), "is not the source of " + name, Hint.of("correct [tool.uv.sources]"));
+          wheel.subject(),
+          "found this package where the build dependency " + name + " was expected",
+          Hint.of("correct the source of " + name + " in [tool.uv.sources]"));
     }
     listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
-    listener.verbose("the build tool " + wheel.release().displayName() + " is built from source");
+    listener.verbose(
+        "the build dependency " + wheel.release().displayName() + " is built from source");
     BuildToolWheel tool = toToolWheel(wheel);
     toolsByPin.put(
         tool.toPin(),

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildBackendResponse;
+import org.asaman.engine.build.frontend.BuildHints;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -140,7 +141,8 @@ public record CachingWheelCanonicalizer(DiskCacheStore store, long epoch) {
     } catch (AsamanException e) {
       throw withPackageName(e, folder, source);
     } catch (IOException e) {
-      throw AsamanException.badFile(rawFile, "cannot be written", e);
+      throw AsamanException.badFile(
+          rawFile, "failed to write the wheel", e, BuildHints.CHECK_CACHE);
     } finally {
       store.deleteTempFolder(folder);
     }

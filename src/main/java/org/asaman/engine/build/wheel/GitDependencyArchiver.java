@@ -187,7 +187,9 @@ public record GitDependencyArchiver(
     Optional<Digest> archive = file.digest().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
       throw AsamanException.notFound(
-          target.toString(), location, Hint.of("run asaman bundle again"));
+          target.toString(),
+          location,
+          Hint.of("create the offline bundle again with `asaman bundle`"));
     }
     return new ArchivedCommit(
         version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));

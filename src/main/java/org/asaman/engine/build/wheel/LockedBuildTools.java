@@ -32,16 +32,18 @@ public final class LockedBuildTools {
     LockedPackage entry = pins.entry();
     PyprojectBuildSystem buildSystem = source.buildSystem();
     if (!source.release().equals(entry.release())) {
-      throw staleLockError(pins, "its sdist is " + source.subject());
+      throw staleLockError(pins, "its sdist contains " + source.subject() + " instead");
     }
     if (!buildSystem.backend().equals(entry.backend())
         || !buildSystem.backendPath().equals(entry.backendPath())) {
-      throw staleLockError(pins, "its sdist has the build backend " + buildSystem.backend());
+      throw staleLockError(
+          pins,
+          "its build backend or `backend-path` changed, and it now uses " + buildSystem.backend());
     }
     if (!source.buildRequirements().equals(entry.requires())) {
       throw staleLockError(
           pins,
-          "its sdist requires "
+          "its build now requires "
               + (source.buildRequirements().isEmpty()
                   ? "nothing"
                   : BuildBackendResponse.abbreviate(source.buildRequirements())));
@@ -63,7 +65,7 @@ public final class LockedBuildTools {
       if (!requirements.satisfiesAll(List.of(requirement), interpreter.markers())) {
         throw staleLockError(
             pins,
-            "no locked build requirement meets "
+            "no locked build dependency satisfies "
                 + BuildBackendResponse.abbreviate(requirement.toString()));
       }
     }
@@ -90,12 +92,12 @@ public final class LockedBuildTools {
         || !entry.requires().containsAll(source.buildRequirements())
         || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
       throw AsamanException.staleLock(
-          pinFile, "the project has another build backend or other build requirements");
+          pinFile, "the project's build backend or build requirements have changed");
     }
     if (system.locksLibraries()
         && source.isFolder()
         && !source.config().libraryLockLines().equals(entry.settings())) {
-      throw AsamanException.staleLock(pinFile, "the project has other libraries in its settings");
+      throw AsamanException.staleLock(pinFile, "the project's `libraries` setting has changed");
     }
     return new ResolvedBuildRequirements(
         List.of(), lock.toolPins(entry), entry.cutoff(), new TreeSet<>());

@@ -145,6 +145,7 @@ public record PublishedWheelDownloader(
                     + " for this Python"
                     + (line.hashes().isEmpty() ? "" : " with a listed hash"),
                 sourceFetcher.index().describeLocations(),
-                Hint.of("check the hashes, or take " + name + " out of only-binary")));
+                Hint.of("check the version and the hashes of the requirement"),
+                Hint.of("to build it from source, remove " + name + " from `only-binary`")));
   }
 }

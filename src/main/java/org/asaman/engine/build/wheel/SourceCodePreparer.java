@@ -87,7 +87,7 @@ public record SourceCodePreparer(
           && !constraint.allows(tool.release(), hashes -> FileHasher.matchesAny(sdist, hashes))) {
         throw new AsamanException(
             new Problem.HashMismatch(
-                tool.sdist().fileName() + " and your build constraint " + constraint.requirement(),
+                tool.sdist().fileName() + " (build constraint " + constraint.requirement() + ")",
                 constraint.hashes().stream().map(Hash::toString).toList(),
                 "sha256:" + tool.sdist().digest().hash()));
       }
@@ -198,13 +198,13 @@ public record SourceCodePreparer(
           throw system
               .python()
               .unsuitableError(
-                  "is Python "
+                  "this is Python "
                       + pythonVersion
                       + ", but "
                       + source.subject()
                       + " requires "
                       + specifier,
-                  Hint.of("pass another one with --python"));
+                  Hint.of("pass a matching Python with `--python`"));
         });
     return source;
   }

@@ -188,8 +188,9 @@ public final class BuildRequirementResolver {
       throw new AsamanException(
           new Problem.UnresolvedBuildRequirements(
               packageLabel,
-              List.of(requirement + ": " + e.getMessage()),
-              Hint.of("its marker is invalid; tell the maintainers")),
+              List.of(
+                  "invalid environment marker in " + requirement, String.valueOf(e.getMessage())),
+              Hint.of("report this to the package's maintainers")),
           e);
     }
   }
@@ -203,8 +204,9 @@ public final class BuildRequirementResolver {
     if (!urlRequirements.isEmpty()) {
       throw resolutionError(
           packageLabel,
-          "required from an address instead of an index: " + String.join(", ", urlRequirements),
-          Hint.of("such build tools have no hash and can change at any time"));
+          "direct URL requirements are not allowed, because their content can change: "
+              + String.join(", ", urlRequirements),
+          Hint.of("list versions from an index in the package's `build-requires` setting"));
     }
   }
 
@@ -271,7 +273,10 @@ public final class BuildRequirementResolver {
         }
       } catch (IOException e) {
         throw AsamanException.badFile(
-            path, "cannot be read", e, Hint.of("--find-links needs a folder"));
+            path,
+            "failed to read the directory",
+            e,
+            Hint.of("pass a readable directory to `--find-links`"));
       }
     }
     return lines;

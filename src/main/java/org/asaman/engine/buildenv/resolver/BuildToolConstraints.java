@@ -59,8 +59,8 @@ public record BuildToolConstraints(
     if (allowedHashes.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
           packageLabel,
-          pin.release().displayName() + ": no file has a hash of its build constraint",
-          Hint.of("check the constraint and the index"));
+          pin.release().displayName() + ": no file matches the hashes in your build constraints",
+          Hint.of("check that the hashes are for this version, and that you use the right index"));
     }
     return new PinnedBuildRequirement(pin.name(), pin.version(), allowedHashes);
   }

@@ -120,8 +120,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
             BuildRequirementResolver.resolutionError(
                 packageLabel,
                 pin.name() + " " + pin.version() + " has no wheel for this interpreter",
-                Hint.of(
-                    "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE")));
+                UvCommandFailure.NO_WHEEL_HINT));
   }
 
   /// Lists a build tool's files on the index, skipping those whose listed hash contradicts the
@@ -137,12 +136,10 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     if (files.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
           packageLabel,
-          pin.name() + " " + pin.version() + ": no file has a hash that was resolved",
+          pin.name() + " " + pin.version() + ": no file on the index has the expected hash",
           project.isEmpty()
-              ? Hint.of("name the index that has it with --with-index URL")
-              : Hint.of(
-                  "a file is not the one that was resolved: do not use it, and tell who runs the"
-                      + " index"));
+              ? Hint.of("pass the URL of the index that has it with `--with-index`")
+              : UvCommandFailure.CHANGED_FILE_HINT);
     }
     return files;
   }

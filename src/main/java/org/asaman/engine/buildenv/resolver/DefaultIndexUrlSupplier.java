@@ -51,6 +51,8 @@ public record DefaultIndexUrlSupplier(Path uv, FileDependentResultCache fileCach
     }
     throw new AsamanException(
         new Problem.BadTool(
-            uv.toString(), "names no default index", Hint.of("pass --index-url URL")));
+            uv.toString(),
+            "failed to detect uv's default index",
+            Hint.of("pass the URL of your index with `--index-url`")));
   }
 }

@@ -46,7 +46,8 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
       return Stream.of(values())
           .filter(reason -> reason.toString().equals(text))
           .findFirst()
-          .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of the reasons"));
+          .orElseThrow(() ->
+              new IllegalArgumentException("unknown reason '" + text + "' for the cutoff date"));
     }
 
     /// Returns this constant as written in the build lock, such as `upload_time`.

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -84,12 +85,15 @@ public record ResolvedBuildRequirements(
         .filter(
             date -> date.reason() != ExcludeNewerCutoff.Reason.TODAY && !undatedReleases.isEmpty())
         .map(date ->
-            "the index has no upload time for "
-                + String.join(", ", undatedReleases)
-                + "; asaman guessed from the archives, so its build tools may be newer than "
-                + (date.reason() == ExcludeNewerCutoff.Reason.ASKED ? "--exclude-newer " : "")
-                + date.instant().toString().substring(0, 10))
-        .map(Message::of);
+            Message.of(
+                    "build dependencies may be newer than "
+                        + (date.reason() == ExcludeNewerCutoff.Reason.ASKED
+                            ? "the `--exclude-newer` date "
+                            : "the cutoff date ")
+                        + date.instant().toString().substring(0, 10))
+                .withCause("the index has no upload time for " + String.join(", ", undatedReleases))
+                .withDetail("asaman estimated the dates from the timestamps in the archives")
+                .withHints(Hint.of("for exact dates, use an index that reports upload times")));
   }
 
   /// Returns a warning if the user passed `--exclude-newer` and some tools come from
@@ -105,8 +109,8 @@ public record ResolvedBuildRequirements(
                 .toList())
         .filter(findLinksReleases -> !findLinksReleases.isEmpty())
         .map(findLinksReleases ->
-            "--exclude-newer does not apply to build tools from --find-links: "
-                + String.join(", ", findLinksReleases))
-        .map(Message::of);
+            Message.of("`--exclude-newer` does not apply to packages from `--find-links`")
+                .withDetail("build dependencies: " + String.join(", ", findLinksReleases))
+                .withHints(Hint.of("remove any version that is too new from that location")));
   }
 }

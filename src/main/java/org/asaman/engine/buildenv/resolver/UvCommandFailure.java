@@ -39,38 +39,38 @@ public record UvCommandFailure(String stderr, int exitCode) {
           " ([a-z0-9](?:[a-z0-9-]*[a-z0-9])?)((?:,?(?:[<>]=?|[=!]=)\\d[\\w.!]*){0,4}) ha(?:s|ve) no (?:usable wheels|wheels with a matching)");
   private static final int MAX_LINES = 20;
 
+  static final Hint NO_WHEEL_HINT =
+      Hint.of(
+          "pass a `--python` that the dependency has a wheel for, or a later `--exclude-newer`");
+  static final Hint CHANGED_FILE_HINT =
+      Hint.of("do not use the file, and tell the index's operator that it may have been replaced");
+
   /// Advice to show when uv's error output matches `regex`. The first matching hint is used.
   private record HintPattern(String regex, Hint advice) {}
 
   private static final HintPattern NETWORK_HINT =
       new HintPattern(
           "Failed to fetch|error sending request|Failed to download|network was disabled",
-          Hint.of("check the network and the index, or use --find-links DIR with --no-index"));
+          Hint.of("check the network and the index URL, or pass `--find-links` with `--no-index`"));
 
   private static final List<HintPattern> HINTS =
       List.of(
           new HintPattern(
-              "no usable wheels|Wheels are required|no wheels with a matching",
-              Hint.of(
-                  "a build tool has no wheel for this Python; use another --python, or a later --exclude-newer DATE")),
-          new HintPattern(
-              "Hash mismatch",
-              Hint.of(
-                  "a file is not the one that was resolved: do not use it, and tell who runs the index")),
+              "no usable wheels|Wheels are required|no wheels with a matching", NO_WHEEL_HINT),
+          new HintPattern("Hash mismatch", CHANGED_FILE_HINT),
           new HintPattern(
               "40[13] |Unauthorized|Forbidden|lack of valid authentication",
               Hint.of("check the credentials of the index")),
           new HintPattern(
               "exclude-newer|there are no versions|is missing an upload date",
-              Hint.of(
-                  "they were not on the index at that date: choose a later one with --exclude-newer DATE")),
+              Hint.of("to allow newer versions, pass a later date with `--exclude-newer`")),
           NETWORK_HINT,
           new HintPattern(
-              "certificate", Hint.of("name the index's certificates in pip's setting cert")),
+              "certificate",
+              Hint.of("set pip's `cert` option to the path of the index's CA bundle")),
           new HintPattern(
               "not found in the package registry|not found in the provided package locations",
-              Hint.of(
-                  "name the index that has it with --with-index URL, or a folder with --find-links DIR")));
+              Hint.of("pass its index with `--with-index`, or a directory with `--find-links`")));
 
   /// Returns the requirement for which uv reported that no usable wheel exists, if any.
   public static Optional<Requirement> findRequirementWithoutWheel(
@@ -94,7 +94,7 @@ public record UvCommandFailure(String stderr, int exitCode) {
   public static UvCommandFailure of(ChildProcess.ProcessResult result) {
     return new UvCommandFailure(
         result.stderr().isBlank()
-            ? "uv ended with exit code " + result.exitCode() + " and said nothing"
+            ? "uv exited with code " + result.exitCode() + " and no error message"
             : result.stderr(),
         result.exitCode());
   }

@@ -6,6 +6,8 @@ import java.util.regex.Pattern;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.Problem;
 
 /// Builds the command-line options that tell uv which interpreter to resolve for.
 ///
@@ -28,7 +30,7 @@ final class UvInterpreterOptions {
       return List.of("--python", interpreter.binary().toString());
     }
     if (!isCpython(interpreter)) {
-      throw unsupportedError(interpreter, "is not CPython, and --root supports nothing else");
+      throw unsupportedError(interpreter, "this Python is not CPython", "CPython");
     }
     return List.of(
         "--python-version",
@@ -63,7 +65,7 @@ final class UvInterpreterOptions {
     String machine = machine(interpreter);
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
     int minor = glibc.matches() ? Integer.parseInt(glibc.group(1)) : 0;
-    String libc = interpreter.libc().isEmpty() ? "another libc than glibc" : interpreter.libc();
+    String libc = interpreter.libc().isEmpty() ? "a libc other than glibc" : interpreter.libc();
     return GLIBC_MINORS.stream()
         .filter(knownMinor -> knownMinor <= minor && machine.matches(SUPPORTED_MACHINES_REGEX))
         .findFirst()
@@ -71,11 +73,19 @@ final class UvInterpreterOptions {
         .orElseThrow(() ->
             unsupportedError(
                 interpreter,
-                ("is for " + machine + " with " + libc)
-                    + ", and --root supports only x86_64 and aarch64 with glibc 2.17 or newer"));
+                "this Python is for " + machine + " with " + libc,
+                "x86_64 and aarch64 with glibc 2.17 or newer"));
   }
 
-  private static AsamanException unsupportedError(PythonInterpreter interpreter, String message) {
-    return interpreter.unsuitableError(message, Hint.of("name another root or another --python"));
+  private static AsamanException unsupportedError(
+      PythonInterpreter interpreter, String message, String supportedKinds) {
+    return new AsamanException(
+        new Problem.BadInterpreter(
+            interpreter.executable().toString(),
+            Message.of(message)
+                .withDetail("`--root` supports only " + supportedKinds)
+                .withHints(
+                    Hint.of(
+                        "pass another root file system with `--root`, or another `--python`"))));
   }
 }

@@ -27,6 +27,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.PythonLdLibraryPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 
 /// Runs uv as a subprocess to resolve and install build requirements. uv's own configuration files
@@ -218,7 +219,9 @@ public record UvRunner(
     } catch (TimeoutException e) {
       throw new AsamanException(
           new Problem.BadTool(
-              "uv", e.getMessage() + " and was ended", Hint.of("run the command again")),
+              "uv",
+              Message.of("the process was stopped", Hint.of("check the network, and try again"))
+                  .withCause(String.valueOf(e.getMessage()))),
           e);
     }
   }
@@ -227,8 +230,10 @@ public record UvRunner(
     return new AsamanException(
         new Problem.BadTool(
             binary.toString(),
-            "cannot be started (" + e.getMessage() + ")",
-            Hint.of("reinstall uv, or remove the folder .tools of your checkout of asaman")),
+            Message.of("failed to start uv")
+                .withCause(String.valueOf(e.getMessage()))
+                .withHints(
+                    Hint.of("reinstall uv, or delete `.tools` if you run asaman from a checkout"))),
         e);
   }
 

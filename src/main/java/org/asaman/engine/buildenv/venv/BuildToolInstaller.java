@@ -114,9 +114,9 @@ final class BuildToolInstaller {
   static AsamanException writeError(DiskCacheStore store, IOException e) {
     return AsamanException.badFile(
         store.root(),
-        "cannot create a build environment there",
+        "failed to create a build environment in the cache",
         e,
-        Hint.of("choose another folder with --cache-dir, or correct its permissions"));
+        Hint.of("check the directory's permissions, or pass another one with `--cache-dir`"));
   }
 
   /// Creates an empty virtual environment, like `python -m venv --without-pip`. For
@@ -164,8 +164,8 @@ final class BuildToolInstaller {
         .findFirst()
         .orElseThrow(() ->
             interpreter.unsuitableError(
-                "cannot make a virtual environment",
-                Hint.of("pass a complete CPython with --python")));
+                "this Python is missing the launcher for virtual environments",
+                Hint.of("pass a full CPython installation with `--python`")));
   }
 
   private void installWheels(String packageLabel, List<BuildToolWheel> wheels, Path folder)

@@ -101,8 +101,8 @@ public record BuildSettings(
         _ ->
             AsamanException.badFile(
                 config.file(),
-                "has a source-date-epoch that is no time",
-                Hint.of("write seconds, or a date such as 2024-01-31")));
+                "invalid `source-date-epoch` setting",
+                Hint.of("use a Unix timestamp in seconds, or a date such as 2024-01-31")));
   }
 
   public BuildSettings withOutput(Path folder) {

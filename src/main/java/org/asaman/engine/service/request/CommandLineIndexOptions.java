@@ -90,15 +90,15 @@ public record CommandLineIndexOptions(
   private static URI parseFindLink(String link) {
     return ExceptionTranslator.parseArgument(
         () -> PackageIndexOptions.parseLocation(link),
-        "--find-links cannot be used: ",
-        Hint.of("name a folder or an address"));
+        "invalid `--find-links` value: ",
+        Hint.of("pass a directory or a URL"));
   }
 
   private static IndexUrl parseIndexUrl(String url) {
     return ExceptionTranslator.parseArgument(
         () -> IndexUrl.of(url),
-        "an index cannot be used: ",
-        Hint.of("name a URL of a simple index"));
+        "invalid index URL: ",
+        Hint.of("pass the URL of a package index, such as https://example.com/simple"));
   }
 
   private static List<ConfiguredPackageIndex> credentialsOnly(

@@ -11,6 +11,7 @@ import org.asaman.engine.lock.file.BundledLibraryFinder;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaPackageUpgradeFilter;
+import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -82,13 +83,15 @@ public record LockUpdateOptions(
     for (ProjectName name : upgrades) {
       if (lock.locks().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
-            Message.of(
-                "--upgrade "
-                    + name
-                    + ": "
-                    + (lock.locks().stream().anyMatch(target -> target.hasCondaPackage(name))
-                        ? "no wheel bundles it, so its pins stay; --upgrade without a name renews the build environments too"
-                        : file + " has nothing of this name")));
+            Message.of("`--upgrade " + name + "` has no effect")
+                .withCause(
+                    lock.locks().stream().anyMatch(target -> target.hasCondaPackage(name))
+                        ? Message.of(
+                            "it is only part of the build environment, and no wheel bundles it",
+                            Hint.of("to upgrade everything, pass `--upgrade` without a name"))
+                        : Message.of(
+                            "the build lock " + file + " has no such package",
+                            Hint.of("check the spelling of the name"))));
       }
     }
     return warnings;

@@ -75,8 +75,8 @@ public record RemoteServerOptions(
     List<Server> servers = resolveServers(projectConfigs);
     throwUsageIf(
         servers.size() > 1,
-        "--remote is given several times, and this takes one",
-        Hint.of("asaman stress takes several"));
+        "this command accepts only one `--remote`",
+        Hint.of("pass one server, or use `asaman stress` to compare builds on several"));
     Optional<Server> server = servers.stream().findFirst();
     server.filter(Server::executes).ifPresent(_ -> requireRemoteCompatible(request, system));
     return server;
@@ -88,8 +88,8 @@ public record RemoteServerOptions(
   public List<Server> selectRebuildServers(BuildRequest request, TargetSystem system) {
     throwUsageIf(
         cacheUrl.isPresent(),
-        "--remote-cache cannot be used to compare builds",
-        Hint.of("leave --remote-cache out"));
+        "`--remote-cache` cannot be used to compare builds",
+        Hint.of("remove `--remote-cache`"));
     if (executorUrls.isEmpty()) {
       requireNoServerOptions();
       return List.of();
@@ -102,8 +102,8 @@ public record RemoteServerOptions(
   private List<Server> resolveServers(List<ProjectConfig> projectConfigs) {
     throwUsageIf(
         !executorUrls.isEmpty() && cacheUrl.isPresent(),
-        "--remote and --remote-cache cannot be combined",
-        Hint.of("use --remote: such a server shares results too"));
+        "`--remote` and `--remote-cache` cannot be combined",
+        Hint.of("pass only `--remote`, which also uses the server as a cache"));
     List<String> urls = executorUrls.isEmpty() ? cacheUrl.stream().toList() : executorUrls;
     if (!urls.isEmpty()) {
       requireSingleServerForCredentials(urls);
@@ -120,8 +120,8 @@ public record RemoteServerOptions(
                 .collect(Collectors.toSet());
     throwUsageIf(
         configs.size() > 1,
-        "two settings files name a server",
-        Hint.of("name the one to use with --remote"));
+        "more than one settings file configures a build server",
+        Hint.of("pass the URL of the one to use with `--remote`"));
     if (configs.isEmpty()) {
       requireNoServerOptions();
       return List.of();
@@ -143,19 +143,20 @@ public record RemoteServerOptions(
     boolean needsRepair = !request.settings().repair().isNone();
     throwUsageIf(
         request.sandbox() == SandboxKind.NONE,
-        "--sandbox none and a server that builds cannot be combined",
-        Hint.of("use one of them"));
+        "`--sandbox none` cannot be combined with a build server",
+        Hint.of("remove `--sandbox none`, or build locally"));
     throwUsageIf(
         system.rootfs().isEmpty() && (!request.settings().isolation() || needsRepair),
-        (needsRepair ? "--repair" : "--no-isolation") + " on a server needs --root",
-        Hint.of("asaman cannot inspect the workers' own system"));
+        "`%s` needs `--root`, because asaman cannot inspect a build server's system"
+            .formatted(needsRepair ? "--repair" : "--no-isolation"),
+        Hint.of("pass a root file system to build in with `--root`, or build locally"));
   }
 
   private void requireNoServerOptions() {
     throwUsageIf(
         !commandLine.equals(RemoteExecutionConfig.NONE),
-        "options of a server are given, and no server",
-        Hint.of("name it with --remote"));
+        "options for a build server were passed, but no server URL",
+        Hint.of("pass the server's URL with `--remote`"));
   }
 
   /// Throws if the user has set credentials in an environment variable such as
@@ -172,8 +173,9 @@ public record RemoteServerOptions(
                 : environment.clientKey().isPresent() ? "_KEY" : "";
     throwUsageIf(
         !variableSuffix.isEmpty(),
-        fileConfig.origin() + " names a server, and ASAMAN_REMOTE" + variableSuffix + " is set",
-        Hint.of("name the server yourself, with --remote or ASAMAN_REMOTE"));
+        "refusing to use `ASAMAN_REMOTE%s` with a server chosen by %s"
+            .formatted(variableSuffix, fileConfig.origin()),
+        Hint.of("if you trust that server, pass its URL with `--remote` or `ASAMAN_REMOTE`"));
   }
 
   /// Throws if the user gave credentials and more than one server. All credentials are sent to
@@ -185,8 +187,8 @@ public record RemoteServerOptions(
             || commandLine.clientCertificate().or(environment::clientCertificate).isPresent();
     throwUsageIf(
         urls.size() > 1 && hasCredentials,
-        "credentials are given for several servers, and each would get those of the others",
-        Hint.of("name one server at a time"));
+        "cannot use credentials with several servers, because every server would receive them",
+        Hint.of("pass one `--remote` at a time"));
   }
 
   private Server createServer(
@@ -203,8 +205,8 @@ public record RemoteServerOptions(
         .forEach(name ->
             throwUsageIf(
                 RESERVED_PROPERTIES.contains(name),
-                "the property " + name + " is one that asaman sets",
-                Hint.of("leave it out")));
+                "the remote platform property '" + name + "' is reserved for asaman",
+                Hint.of("remove it from `--remote-property` or from the server's settings")));
     Optional<Path> caCertificates = commandLine.caCertificates().or(baseConfig::caCertificates);
     Optional<Path> clientCertificate =
         commandLine.clientCertificate().or(baseConfig::clientCertificate);
@@ -214,19 +216,20 @@ public record RemoteServerOptions(
         .forEach(RemoteServerOptions::requireReadable);
     throwUsageIf(
         clientKey.isPresent() && clientCertificate.isEmpty(),
-        "--remote-key is without --remote-cert",
-        Hint.of("name both"));
+        "`--remote-key` requires `--remote-cert`",
+        Hint.of("pass the key's client certificate with `--remote-cert`"));
     // The error message omits the URL, because it may contain credentials.
     RemoteServerUrl address =
         ExceptionTranslator.parseArgument(
             () -> RemoteServerUrl.parse(url), "the address of the server ");
     throwUsageIf(
         !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
-        address + " is not encrypted, and certificates are given",
-        Hint.of("write grpcs://"));
+        "cannot use TLS certificates with the unencrypted server URL " + address,
+        Hint.of("start the URL with `grpcs://`"));
     long jobs = commandLine.jobs().orElse(baseConfig.jobs().orElse(DEFAULT_JOBS));
     throwUsageIf(
-        jobs < 1 || jobs > MAX_JOBS, "--remote-jobs " + jobs + " is not between 1 and " + MAX_JOBS);
+        jobs < 1 || jobs > MAX_JOBS,
+        "`--remote-jobs` must be between 1 and " + MAX_JOBS + ", but is " + jobs);
     return new Server(
         new RemoteConnectionOptions(
             address, headers, caCertificates, clientCertificate, clientKey, properties),
@@ -238,16 +241,17 @@ public record RemoteServerOptions(
   private static void requireReadable(Path file) {
     throwUsageIf(
         !Files.isRegularFile(file) || !Files.isReadable(file),
-        file + " cannot be read",
-        Hint.of("name a PEM file"));
+        "cannot read the TLS certificate or key " + file,
+        Hint.of("check that the path is a readable PEM file"));
   }
 
   private static void requireValidHeader(String name, String value) {
     throwUsageIf(
         !name.matches("[0-9a-z_.-]+") || name.endsWith("-bin"),
-        "'" + name + "' is not the name of a header");
+        "invalid header name '" + name + "' for the build server",
+        Hint.of("use only letters, digits, `_`, `.` and `-`, and do not end the name with `-bin`"));
     throwUsageIf(
         !value.chars().allMatch(c -> c >= 0x20 && c <= 0x7e),
-        "the header " + name + " holds what is not plain ASCII");
+        "the value of the build server header '" + name + "' must be printable ASCII");
   }
 }

@@ -47,8 +47,9 @@ final class MissingRuntimeDependencyCheckTest {
             wheel("lib"));
     PythonInterpreter python = PythonInterpreter.probe("python3", System.getenv());
     assertThat(
-            MissingRuntimeDependencyCheck.warnings(
-                new BuildResult.InterpreterResult(python, outcomes)))
+            MissingRuntimeDependencyCheck.warning(
+                new BuildResult.InterpreterResult(python, outcomes))
+                .stream())
         .map(Message::oneLine)
         .containsExactly("app needs six, which you did not list: pip cannot install it");
   }

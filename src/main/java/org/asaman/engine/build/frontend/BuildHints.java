@@ -1,0 +1,30 @@
+package org.asaman.engine.build.frontend;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.asaman.formats.problem.Hint;
+
+/// The hints that several steps of a build share.
+public final class BuildHints {
+  public static final Hint READ_LOG = Hint.of("read the full log to find the cause");
+  public static final Hint RAISE_TIMEOUT =
+      Hint.of("to allow more time, pass `--timeout` with a number of seconds");
+  public static final Hint REPORT_UPSTREAM = Hint.of("report this to the package's maintainers");
+  public static final Hint TEST_MANUALLY = Hint.of("check that it works in your environment");
+  public static final Hint CHECK_CACHE =
+      Hint.of("check the cache's permissions and free space, or pass another `--cache-dir`");
+
+  /// A value for the `sources` setting, with placeholders for what only the user knows.
+  public static final List<Map<String, Object>> SOURCES_TEMPLATE =
+      List.of(
+          new TreeMap<>(
+              Map.of("url", "URL", "to", "PATH-IN-SDIST", "hashes", Map.of("sha256", "HASH"))));
+
+  private BuildHints() {}
+
+  /// Suggests locking again with conda-forge's toolchain and the newest build rules.
+  public static Hint hermeticUpgrade(String purpose) {
+    return Hint.of(purpose + ", run `asaman sync` (or `lock`) with `--hermetic --upgrade`");
+  }
+}
