@@ -11,6 +11,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
+import org.asaman.formats.problem.Problem;
 
 /// Writes wheels and their build records (`*.build.json`) to the output folder. Writes are atomic,
 /// so a partial file is never visible.
@@ -69,10 +71,13 @@ public final class OutputFolder {
   public Path write(String fileName, Digest wheel, Digest record) {
     Digest previousDigest = writtenWheels.putIfAbsent(fileName, wheel);
     if (previousDigest != null && !previousDigest.equals(wheel)) {
-      throw AsamanException.badFile(
-          fileName,
-          "the wheel was built twice with different content",
-          Hint.of("keep only one of the two requirements that produce it"));
+      throw new AsamanException(
+          new Problem.BuildFailed(
+              fileName,
+              "the wheel was built twice with different content",
+              List.of(),
+              "",
+              Hint.of("keep only one of the two requirements that produce it")));
     }
     Path recordFile = write(recordFolder.resolve(fileName + BuildRecord.SUFFIX), record);
     if (!recordFolder.equals(folder)) {
