@@ -18,7 +18,7 @@ from asaman import java, launcher
 from asaman.launcher import CannotStart
 
 ROOT = Path(__file__).resolve().parents[2]
-CLASS_LIST = "org.asaman.apps.cli.ArchivedClasses"
+CLASS_LIST = "org.asaman.apps.cli.JvmClassArchiveListGenerator"
 QUIETLY = ["-q", "-B", "-Dstyle.color=never", "-Dquick"]
 SERVER_LIBRARIES = ("HikariCP", "checker-qual", "flyway", "geantyref", "helidon", "jdbi3", "jte", "postgresql", "sqlite")
 JDK_INSTALLERS = {

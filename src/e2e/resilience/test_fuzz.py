@@ -15,10 +15,10 @@ from harness import CHECKOUT, seed
 pytestmark = pytest.mark.heavy
 
 JAZZER = "0.30.0"
-READERS = re.findall(r"(?m)^  ([A-Z_]+)\(", (CHECKOUT / "src/test/java/org/asaman/fuzz/Reader.java").read_text())
+READERS = re.findall(r"(?m)^  ([A-Z_]+)\(", (CHECKOUT / "src/test/java/org/asaman/fuzz/FuzzedParser.java").read_text())
 SANITIZERS = "com.code_intelligence.jazzer.sanitizers"
 FUZZER = f"""-da:org.tomlj... -Xmx1500m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED
-    --sun-misc-unsafe-memory-access=allow com.code_intelligence.jazzer.Jazzer --target_class=org.asaman.fuzz.Target
+    --sun-misc-unsafe-memory-access=allow com.code_intelligence.jazzer.Jazzer --target_class=org.asaman.fuzz.FuzzerEntryPoint
     --disabled_hooks={SANITIZERS}.ServerSideRequestForgery:{SANITIZERS}.UnsafeSanitizer --instrumentation_includes=org.asaman.**
     --custom_hook_includes=org.asaman.** --keep_going=10 -timeout=60 -report_slow_units=1000 -rss_limit_mb=3000 -max_len=20000""".split()
 
@@ -38,8 +38,8 @@ def compiled(workspace):
     classes = f"jazzer/*:classes:src/test/resources:{CHECKOUT}/.tools/{app}/asaman.jar:{workspace.read('libraries')}"
     place = workspace.at(CLASSPATH=classes, PATH=f"{jdk}/bin:{workspace.env['PATH']}")
     place.run("javac -J-XX:TieredStopAtLevel=1 -proc:none -d classes -sourcepath src/test/java"
-              " src/test/java/org/asaman/{fuzz/Target,proof/compare/ElfSeeds}.java")
-    pins = re.findall(r'"(\w+==[\d.]+)"', place.read("src/test/java/org/asaman/fuzz/Oracle.java"))  # it would install them within the few seconds
+              " src/test/java/org/asaman/{fuzz/FuzzerEntryPoint,proof/compare/ElfFuzzSeedGenerator}.java")
+    pins = re.findall(r'"(\w+==[\d.]+)"', place.read("src/test/java/org/asaman/fuzz/PythonReferenceParserClient.java"))  # it would install them within the few seconds
     place.run(["uv", "pip", "install", "--python", "python3", "--target", "target/oracle/fuzz", *pins])
     return place
 
@@ -56,7 +56,7 @@ def test_every_input_is_read_or_refused(compiled, corpus, project, pytestconfig,
     """Python reads the same input, where it can."""
     inputs, kept, crashes = corpus.at(reader), project.at(CHECKOUT / "src/test/fuzz" / reader), project.at("crashes")
     if reader == "ELF":
-        compiled.run(["java", "org.asaman.proof.compare.ElfSeeds", project / "seeds", inputs])
+        compiled.run(["java", "org.asaman.proof.compare.ElfFuzzSeedGenerator", project / "seeds", inputs])
     options = [f"-max_total_time={300 if pytestconfig.option.long else 5}", f"--reproducer_path={project}", f"-artifact_prefix={crashes}/"]
     options.append(f"-seed={random.Random(seed()).randrange(1, 2**31)}")
     try:

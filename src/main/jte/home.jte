@@ -1,6 +1,6 @@
-@import org.asaman.apps.serve.Overview
-@param Overview page
-@param Overview newer
+@import org.asaman.apps.serve.ServerHomePageModel
+@param ServerHomePageModel page
+@param ServerHomePageModel newer
 
 @template.layout(title = "Overview", place = "overview", content = @`
 @if(page.done() == 0)

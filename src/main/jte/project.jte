@@ -1,5 +1,5 @@
-@import org.asaman.apps.serve.ProjectState
-@param ProjectState page
+@import org.asaman.apps.serve.ProjectVerificationStatus
+@param ProjectVerificationStatus page
 
 @template.layout(title = page.name(), place = "project", content = @`
 <h2 class="title">${page.name()}</h2>

@@ -1,6 +1,6 @@
 @import java.util.List
-@import org.asaman.apps.serve.Wheel
-@param List<Wheel> wheels
+@import org.asaman.apps.serve.WheelVerificationRow
+@param List<WheelVerificationRow> wheels
 @param long waiting
 
 @template.layout(title = "Queue", place = "queue", content = @`

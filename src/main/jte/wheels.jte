@@ -1,12 +1,12 @@
 @import java.util.List
-@import org.asaman.apps.serve.Wheel
-@param List<Wheel> wheels
+@import org.asaman.apps.serve.WheelVerificationRow
+@param List<WheelVerificationRow> wheels
 @param boolean withNames = true
 
 <table class="wheels">
 <thead><tr>@if(withNames)<th scope="col">Package</th>@endif<th scope="col">Version</th><th scope="col">Result</th><th scope="col">Why</th><th scope="col" class="number">When (UTC)</th></tr></thead>
 <tbody>
-@for(Wheel wheel : wheels)
+@for(WheelVerificationRow wheel : wheels)
 <tr class="${wheel.word()}">
 @if(withNames)<th scope="row"><a href="/project/${wheel.project()}">${wheel.project()}</a></th>@endif
 <td class="of">@if(wheel.isDone())<a href="/wheel/${wheel.sha256()}">${wheel.version()}</a>@else${wheel.version()}@endif</td>

@@ -37,10 +37,10 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.Result;
-import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.policy.Decision;
-import org.asaman.proof.policy.Policy;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.policy.VerificationPolicyDecision;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -264,7 +264,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!legacy).*|serve\\.(Workers|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
+            ".*\\.(cli\\.(?!legacy).*|serve\\.(Workers|UnverifiedDistributionFinder)|verify\\.WheelVerificationService|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
@@ -277,7 +277,7 @@ class ArchitectureTest {
         .that()
         .resideInAPackage(ROOT + ".apps..")
         .should()
-        .callMethod(Result.class, "compareTo", Enum.class)
+        .callMethod(WheelMatchLevel.class, "compareTo", Enum.class)
         .orShould()
         .callMethod(
             VerificationConfig.class,
@@ -286,15 +286,15 @@ class ArchitectureTest {
             VerificationResultLabel.class,
             String.class)
         .orShould()
-        .callMethod(Result.class, "isAsGoodAs", Result.class)
+        .callMethod(WheelMatchLevel.class, "isAsGoodAs", WheelMatchLevel.class)
         .check(CLASSES);
   }
 
   @Test
   void onlyThePolicyMakesDecisions() {
-    assertThat(CLASSES.get(Decision.class).getConstructorCallsToSelf())
+    assertThat(CLASSES.get(VerificationPolicyDecision.class).getConstructorCallsToSelf())
         .isNotEmpty()
-        .allMatch(call -> call.getOriginOwner().isEquivalentTo(Policy.class));
+        .allMatch(call -> call.getOriginOwner().isEquivalentTo(VerificationPolicy.class));
   }
 
   @Test
@@ -325,11 +325,11 @@ class ArchitectureTest {
     methods()
         .that()
         .haveFullNameMatching(
-            ".*\\.(QuickCheck\\.check|RebuildCheck\\.(check|known)|BuildRecordCheck\\.rebuild|SourceCheck\\.of(Wheel|Source))\\(.+\\)")
+            ".*\\.(WheelToSdistQuickCheck\\.check|RebuildCheckResultProvider\\.(check|known)|WheelWithBuildRecordVerifier\\.rebuild|GitRepositoryCheckRunner\\.of(Wheel|Source))\\(.+\\)")
         .should()
         .onlyBeCalled()
         .byClassesThat()
-        .haveSimpleName("CheckSequence")
+        .haveSimpleName("WheelVerificationPipeline")
         .check(CLASSES);
   }
 
@@ -344,7 +344,7 @@ class ArchitectureTest {
         .resideInAPackage("..proof.policy")
         .orShould()
         .dependOnClassesThat()
-        .belongToAnyOf(VerificationResult.class)
+        .belongToAnyOf(WheelVerificationResult.class)
         .check(CLASSES);
   }
 

@@ -10,9 +10,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.RepositoryOutcome;
-import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.model.MismatchOrFailureCause;
 import org.junit.jupiter.api.Test;
 
 /// The reference must cover what the code has.
@@ -23,10 +23,11 @@ final class ManualTest {
 
     assertThat(
             Stream.of(
-                    List.of(Rule.values()),
-                    List.of(RepositoryOutcome.Reason.values()),
-                    EnumSet.range(Cause.NO_TOOLS, Cause.NO_ANSWER),
-                    List.of(Cause.NOT_PROVEN, Cause.NOT_REBUILT))
+                    List.of(FindingType.values()),
+                    List.of(GitRepositoryCheckResult.Reason.values()),
+                    EnumSet.range(
+                        MismatchOrFailureCause.NO_TOOLS, MismatchOrFailureCause.NO_ANSWER),
+                    List.of(MismatchOrFailureCause.NOT_PROVEN, MismatchOrFailureCause.NOT_REBUILT))
                 .flatMap(ids -> ids.stream().map(Object::toString)))
         .allSatisfy(id -> assertThat(page.contains("\n### " + id + "\n")).as(id).isTrue());
   }

@@ -28,12 +28,12 @@ class PackageManagerNamesTest {
           "means the build backend",
               List.of(
                   "BuildEnvironmentVariables",
-                  "GeneratedSetup",
+                  "GeneratedSetupPyRule",
                   "Generator",
                   "FirstPartyProjectDetector",
                   "Manifests",
                   "Project",
-                  "StrayFile"),
+                  "HarmlessStrayFileRule"),
           "parses Poetry's constraint syntax", List.of("OldLockDependencyWalker"),
           "recognizes the header of an exported requirements file", List.of("RequirementsReader"),
           "has examples in its help", List.of("ServeCommand"));

@@ -46,7 +46,7 @@ class SystemPathsTest {
                   "where a caller has no PATH, on Linux and macOS"),
               Map.entry("settings.PipConfigReader", "where pip has its files on each system"),
               Map.entry(
-                  "verify.SeedWheels",
+                  "verify.VenvSeedPackageDetector",
                   "where Debian has the pip for new environments, if it is there"),
               Map.entry(
                   "packagemanager.UvConfigFiles",
@@ -70,9 +70,10 @@ class SystemPathsTest {
               Map.entry("conda.CondaRootfsAssembler", "files of a root"),
               Map.entry("conda.RattlerCondaClient", "where Linux has its own Python"),
               Map.entry("conda.ToolchainFolderAssembler", "where Debian has a header of Python"),
-              Map.entry("stress.Variation", "where a build sees its files: in the box"),
-              Map.entry("compare.BuildTraces", "where publishers keep crates"),
-              Map.entry("compare.MachineCode", "what published code may name")));
+              Map.entry(
+                  "stress.BuildConditionVariation", "where a build sees its files: in the box"),
+              Map.entry("compare.ElfCompilerInfo", "where publishers keep crates"),
+              Map.entry("compare.ElfSymbolAndStringComparer", "what published code may name")));
 
   /// A path at the start of a word; `%s/home` and the like begin elsewhere.
   private static final Pattern SYSTEM_PATH =

@@ -14,7 +14,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.proof.evidence.BillOfMaterials;
+import org.asaman.proof.evidence.CycloneDxSbomGenerator;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.describe.LockedBuilds;
 import org.asaman.sync.plan.PlannedWheel;
@@ -35,7 +35,7 @@ public record ProjectSbom(
     List<String> pythons,
     List<LinuxTargetPlatform> platforms) {
   /// Returns the bill of materials. The request must have the mode `DESCRIBE`, and allow no build.
-  public BillOfMaterials describe(SyncRequest request) throws InterruptedException {
+  public CycloneDxSbomGenerator describe(SyncRequest request) throws InterruptedException {
     if (!request.layout().isSynced()) {
       throw AsamanException.badFile(
           request.input(), "has no wheels of your own yet", Hint.of("run asaman sync"));
@@ -63,8 +63,8 @@ public record ProjectSbom(
           .map(complete::original)
           .forEach(wheels::add);
     }
-    return new BillOfMaterials(
-        BillOfMaterials.Application.in(
+    return new CycloneDxSbomGenerator(
+        CycloneDxSbomGenerator.Application.in(
             request.root(), String.valueOf(request.input().getFileName())),
         wheels.stream()
             .map(planned -> LockedBuilds.describe(planned, planned.chosenWheel().hash()))

@@ -16,7 +16,7 @@ class FuzzTest {
 
   @ParameterizedTest
   @EnumSource
-  void readsOrRefuses(Reader reader) throws IOException, InterruptedException {
+  void readsOrRefuses(FuzzedParser reader) throws IOException, InterruptedException {
     try (Stream<Path> files = Files.list(INPUTS.resolve(reader.name()))) {
       List<Path> inputs = files.toList();
       assertThat(inputs).isNotEmpty();

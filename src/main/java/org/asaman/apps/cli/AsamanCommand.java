@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
 import org.asaman.apps.cli.commands.ProgramCommand;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.Help;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -25,8 +25,8 @@ import picocli.CommandLine.Command;
 final class AsamanCommand extends ProgramCommand {
   @Override
   public Integer call() {
-    CommandLine whole = Program.asaman(console);
-    console.lines(new Help(whole.getCommandSpec(), false).toString());
+    CommandLine whole = CommandLineRunner.asaman(console);
+    console.lines(new CommandHelpFormatter(whole.getCommandSpec(), false).toString());
     return ExitCode.OK;
   }
 }

@@ -54,12 +54,12 @@ final class CompletionCommand extends ProgramCommand {
   @Override
   public Integer call() {
     console.line("#compdef asaman asaman-generate");
-    CommandLine asaman = Program.asaman(console);
+    CommandLine asaman = CommandLineRunner.asaman(console);
     CommandSpec build = new BuildCommand().in(console).getCommandSpec();
     build.options().stream()
         .filter(option -> asaman.getCommandSpec().findOption(option.longestName()) == null)
         .forEach(option -> asaman.getCommandSpec().addOption(option.toBuilder().build()));
-    for (CommandLine program : List.of(asaman, Program.generate(console))) {
+    for (CommandLine program : List.of(asaman, CommandLineRunner.generate(console))) {
       String name = program.getCommandName();
       String start = "function _complete_" + name + "() {\n";
       String script = UNWANTED.matcher(AutoComplete.bash(name, program)).replaceAll("");

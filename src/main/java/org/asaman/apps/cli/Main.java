@@ -23,7 +23,8 @@ public final class Main {
       Map<String, String> environment =
           OperatingSystem.current().normalizeEnvironment(System.getenv());
       int exitCode =
-          new Program(name, new Console(environment, System.out, System.err)).run(arguments(args));
+          new CommandLineRunner(name, new Console(environment, System.out, System.err))
+              .run(arguments(args));
       System.exit(exitCode);
     } catch (LinkageError e) {
       System.err.printf(

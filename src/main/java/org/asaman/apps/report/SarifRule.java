@@ -2,10 +2,10 @@ package org.asaman.apps.report;
 
 import java.util.List;
 import org.asaman.formats.config.VerificationResultLabel;
-import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.RepositoryOutcome;
-import org.asaman.proof.model.ResultText;
-import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.model.ResultAndFindingFormatter;
+import org.asaman.proof.model.VerificationFinding;
 
 /// What code scanning shows beside all results of one kind.
 record SarifRule(String id, String title, String description, String help) {
@@ -15,11 +15,11 @@ record SarifRule(String id, String title, String description, String help) {
           "The change adds or loosens a setting",
           "A change can allow its own wheels, with an exception, a decision or another setting.",
           "This fails no run. Check in the review that the setting is meant. "
-              + RuleGuide.links(List.of("loosened-setting")));
+              + FindingTypeDocumentation.links(List.of("loosened-setting")));
   static final SarifRule UNCONFIRMED =
       of("unconfirmed", "Too few of the builders that you trust confirm the result.");
 
-  static SarifRule of(Rule rule) {
+  static SarifRule of(FindingType rule) {
     return of(
         rule.toString(),
         switch (rule) {
@@ -27,15 +27,16 @@ record SarifRule(String id, String title, String description, String help) {
           case NEW_IN_UPDATE -> "The release can do something that the one before could not.";
           case OTHER_BUILDER -> "A file is different for another builder.";
           case OTHER_COMPILER, ARCHIVE, UNNAMED -> "A rebuild gives other bytes.";
-          default -> "A file " + ResultText.what(Finding.of(rule, "")) + ".";
+          default ->
+              "A file " + ResultAndFindingFormatter.what(VerificationFinding.of(rule, "")) + ".";
         });
   }
 
-  static SarifRule of(RepositoryOutcome.Reason reason) {
+  static SarifRule of(GitRepositoryCheckResult.Reason reason) {
     return of(
         reason.toString(),
         "The release is not verified against its repository: "
-            + new RepositoryOutcome.Obstacle(reason, "").sentence()
+            + new GitRepositoryCheckResult.Obstacle(reason, "").sentence()
             + ".");
   }
 
@@ -51,8 +52,11 @@ record SarifRule(String id, String title, String description, String help) {
         id,
         "A wheel needs a look: " + id.replace('-', ' '),
         description,
-        RuleGuide.of(id)
-            .map(guide -> guide.text() + " " + RuleGuide.links(List.of(id)))
-            .orElse(description + " Run asaman verify with -v to see more. " + Advice.ACCEPT));
+        FindingTypeDocumentation.of(id)
+            .map(guide -> guide.text() + " " + FindingTypeDocumentation.links(List.of(id)))
+            .orElse(
+                description
+                    + " Run asaman verify with -v to see more. "
+                    + VerificationFailureHints.ACCEPT));
   }
 }

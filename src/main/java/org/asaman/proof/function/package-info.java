@@ -1,9 +1,9 @@
 /// Proves that two x86-64 functions do the same, although their instructions differ.
 ///
-/// [org.asaman.proof.function.SameFunction] walks both functions in step. Each register holds a
-/// term, and equal terms are equal values. Everything that a function does to the world is an
-/// event: a store, a read that can fault, an instruction that can trap, a call, a return, the
-/// condition of a branch. Both functions must have the same events in the same order.
+/// [org.asaman.proof.function.X86FunctionEquivalenceProver] walks both functions in step. Each
+/// register holds a term, and equal terms are equal values. Everything that a function does to the
+/// world is an event: a store, a read that can fault, an instruction that can trap, a call, a
+/// return, the condition of a branch. Both functions must have the same events in the same order.
 ///
 /// It assumes this of the rebuilt file, and nothing of the published one:
 ///

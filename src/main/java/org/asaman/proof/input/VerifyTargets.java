@@ -20,10 +20,10 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.proof.check.installed.VirtualEnvironment;
-import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.Coverage;
-import org.asaman.proof.model.Dependency;
-import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.model.WheelVerificationResult;
 
 /// What the user asks to verify. [VerifyTargetsParser] creates it from the command line, and
 /// [VerifyTargetsResolver] returns a copy with the packages that the files list.
@@ -42,13 +42,13 @@ public record VerifyTargets(
     List<Path> pipes,
     List<Path> folders,
     List<ProjectName> newest,
-    List<Dependency> dependencies,
-    List<Original> originals,
+    List<DependencyToVerify> dependencies,
+    List<WheelToVerify> originals,
     List<WheelWithBuildRecord> recorded,
     List<VirtualEnvironment> environments,
-    List<VerificationResult> unknown,
-    List<Coverage.LeftOut> leftOut,
-    Optional<Baseline> baseline,
+    List<WheelVerificationResult> unknown,
+    List<VerificationCoverage.LeftOut> leftOut,
+    Optional<BaselineRevision> baseline,
     Resolution resolution) {
 
   /// What reading the lock and requirements files revealed.
@@ -62,7 +62,7 @@ public record VerifyTargets(
       Set<ProjectName> noBinary,
       Map<Path, Map<String, List<RequirementLine>>> listed,
       Set<Path> readFiles,
-      Optional<LockDiff> diff) {
+      Optional<BaselineLockFileDiff> diff) {
     static final Resolution NONE =
         new Resolution(Set.of(), Set.of(), Map.of(), Set.of(), Optional.empty());
 
@@ -100,7 +100,7 @@ public record VerifyTargets(
   }
 
   /// Returns a copy that limits the files' dependencies to what is new.
-  public VerifyTargets since(Baseline earlier) {
+  public VerifyTargets since(BaselineRevision earlier) {
     return new VerifyTargets(
         files,
         pipes,
@@ -118,7 +118,7 @@ public record VerifyTargets(
 
   /// Returns a copy with one more wheel, which was found in a folder on this machine.
   public VerifyTargets withWheel(Path path) {
-    List<Original> newOriginals = new ArrayList<>(originals);
+    List<WheelToVerify> newOriginals = new ArrayList<>(originals);
     List<WheelWithBuildRecord> newRecorded = new ArrayList<>(recorded);
     VerifyTargetsParser.addWheel(path, /* named= */ false, newOriginals, newRecorded);
     return new VerifyTargets(
@@ -136,8 +136,8 @@ public record VerifyTargets(
         resolution);
   }
 
-  public VerifyTargets without(Original wheel) {
-    List<Original> remaining = new ArrayList<>(originals);
+  public VerifyTargets without(WheelToVerify wheel) {
+    List<WheelToVerify> remaining = new ArrayList<>(originals);
     remaining.remove(wheel);
     return new VerifyTargets(
         files,
@@ -182,12 +182,12 @@ public record VerifyTargets(
   }
 
   /// Whether one of the [#files] lists a release. The targets must be resolved.
-  public boolean lists(Path file, Artifact wheel) {
+  public boolean lists(Path file, DistributionFileId wheel) {
     return Objects.requireNonNull(resolution.listed().get(file))
         .getOrDefault(wheel.project(), List.of())
         .stream()
         .anyMatch(line ->
-            Dependency.of(line)
+            DependencyToVerify.of(line)
                 .flatMap(pin ->
                     wheel
                         .release()
@@ -197,7 +197,7 @@ public record VerifyTargets(
                 .orElse(true));
   }
 
-  public Optional<LockDiff> diff() {
+  public Optional<BaselineLockFileDiff> diff() {
     return resolution.diff();
   }
 
@@ -208,17 +208,17 @@ public record VerifyTargets(
   }
 
   /// Whether a wheel is compared with the source distribution beside it.
-  public boolean isUnpublished(Artifact wheel) {
+  public boolean isUnpublished(DistributionFileId wheel) {
     return originals.stream()
         .anyMatch(original ->
-            original instanceof Original.OnDisk file
+            original instanceof WheelToVerify.OnDisk file
                 && file.sdist().isPresent()
                 && file.name().fileName().equals(wheel.filename())
                 && file.digest().hash().equals(wheel.sha256()));
   }
 
   /// All wheels that asaman built.
-  public List<WheelWithBuildRecord> ownWheels(SyncedResults synced) {
+  public List<WheelWithBuildRecord> ownWheels(SyncOutputCheckResults synced) {
     return Stream.concat(
             recorded.stream(),
             synced.wheels().stream()

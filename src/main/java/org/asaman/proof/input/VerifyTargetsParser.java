@@ -27,11 +27,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
-import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.Coverage;
-import org.asaman.proof.model.Dependency;
-import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.recipe.Recipe;
+import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.recipe.RebuildRecipe;
 
 /// Parses the arguments of `asaman verify` into [VerifyTargets], without contacting an index.
 public final class VerifyTargetsParser {
@@ -46,12 +46,12 @@ public final class VerifyTargetsParser {
   private final List<Path> pipes = new ArrayList<>();
   private final List<Path> folders = new ArrayList<>();
   private final List<ProjectName> newest = new ArrayList<>();
-  private final List<Dependency> dependencies = new ArrayList<>();
-  private final List<Original> originals = new ArrayList<>();
+  private final List<DependencyToVerify> dependencies = new ArrayList<>();
+  private final List<WheelToVerify> originals = new ArrayList<>();
   private final List<WheelWithBuildRecord> recorded = new ArrayList<>();
   private final List<VirtualEnvironment> environments = new ArrayList<>();
-  private final List<VerificationResult> unknown = new ArrayList<>();
-  private final List<Coverage.LeftOut> leftOut = new ArrayList<>();
+  private final List<WheelVerificationResult> unknown = new ArrayList<>();
+  private final List<VerificationCoverage.LeftOut> leftOut = new ArrayList<>();
 
   private VerifyTargetsParser() {}
 
@@ -89,8 +89,8 @@ public final class VerifyTargetsParser {
 
   private void add(String word, InputStream input) {
     Path path = Path.of(word);
-    if (word.endsWith(Recipe.SUFFIX)) {
-      originals.add(new Original.ByRecipe(path, Recipe.read(path)));
+    if (word.endsWith(RebuildRecipe.SUFFIX)) {
+      originals.add(new WheelToVerify.ByRecipe(path, RebuildRecipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
       throwUsageIf(
           ExpectedBuildInputsFinder.isOutputFolder(path),
@@ -117,11 +117,13 @@ public final class VerifyTargetsParser {
     others.removeAll(environment.fromIndex());
     for (Release own : environment.ownReleases()) {
       others.remove(own);
-      leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, own.displayName()));
+      leftOut.add(
+          new VerificationCoverage.LeftOut(
+              VerificationCoverage.Reason.OWN_PROJECT, own.displayName()));
     }
     others.forEach(release ->
         unknown.add(
-            VerificationResult.directReference(
+            WheelVerificationResult.directReference(
                 release.name(), Optional.of(release.version()), DependencyUrlOrPath.UNKNOWN)));
   }
 
@@ -182,8 +184,8 @@ public final class VerifyTargetsParser {
         addWheel(file, /* named= */ false, originals, recorded);
       } else {
         unknown.add(
-            VerificationResult.unknown(
-                Artifact.named(name), "is not named like a wheel; rename or remove it"));
+            WheelVerificationResult.unknown(
+                DistributionFileId.named(name), "is not named like a wheel; rename or remove it"));
       }
     }
   }
@@ -197,8 +199,8 @@ public final class VerifyTargetsParser {
         newest.add(wanted.name());
       } else {
         dependencies.add(
-            Dependency.of(
-                Dependency.pinned(wanted)
+            DependencyToVerify.of(
+                DependencyToVerify.pinned(wanted)
                     .orElseThrow(() -> new IllegalArgumentException("it is not pinned"))));
       }
     } catch (IllegalArgumentException e) {
@@ -214,9 +216,12 @@ public final class VerifyTargetsParser {
   ///
   /// @param named whether the user named the wheel, and not its folder
   static void addWheel(
-      Path path, boolean named, List<Original> originals, List<WheelWithBuildRecord> recorded) {
+      Path path,
+      boolean named,
+      List<WheelToVerify> originals,
+      List<WheelWithBuildRecord> recorded) {
     if (Files.notExists(Path.of(path + BuildRecord.SUFFIX))) {
-      originals.add(Original.OnDisk.of(path));
+      originals.add(WheelToVerify.OnDisk.of(path));
       return;
     }
     WheelWithBuildRecord wheel = WheelWithBuildRecord.read(path).withExplicitlyNamed(named);

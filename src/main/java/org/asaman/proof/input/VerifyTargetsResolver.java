@@ -27,24 +27,24 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.Coverage;
-import org.asaman.proof.model.Dependency;
-import org.asaman.proof.model.VerificationResult;
+import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.model.WheelVerificationResult;
 
 /// Builds a copy of [VerifyTargets] in which files and project names are resolved to releases.
 public final class VerifyTargetsResolver {
   private final VerifyTargets targets;
-  private final List<Dependency> dependencies;
-  private final List<Original> originals;
-  private final List<VerificationResult> unknown;
-  private final List<Coverage.LeftOut> leftOut;
+  private final List<DependencyToVerify> dependencies;
+  private final List<WheelToVerify> originals;
+  private final List<WheelVerificationResult> unknown;
+  private final List<VerificationCoverage.LeftOut> leftOut;
   private final Set<Release> behindMarkers = new HashSet<>();
   private final Set<ProjectName> noBinary = new HashSet<>();
-  private final Map<VerificationResult, RequirementLine> direct = new HashMap<>();
+  private final Map<WheelVerificationResult, RequirementLine> direct = new HashMap<>();
   private final Map<Path, Map<String, List<RequirementLine>>> listed = new HashMap<>();
   private final Set<Path> read = new HashSet<>();
-  private Optional<LockDiff> diff = Optional.empty();
+  private Optional<BaselineLockFileDiff> diff = Optional.empty();
 
   public VerifyTargetsResolver(VerifyTargets targets) {
     this.targets = targets;
@@ -73,24 +73,24 @@ public final class VerifyTargetsResolver {
   /// Adds what the files list, and the newest release of each project that was named alone.
   public void resolve(WheelBuildService.RebuildSession builds, ProgressListener listener) {
     for (ProjectName name : targets.newest()) {
-      Release release = NewestRelease.of(name, builds.index(), builds.python());
+      Release release = NewestReleaseFinder.of(name, builds.index(), builds.python());
       listener.note("verifying " + release.displayName() + ", the newest release for this Python");
-      dependencies.add(Dependency.of(release));
+      dependencies.add(DependencyToVerify.of(release));
     }
-    UnpublishedReleases unpublished =
-        new UnpublishedReleases(builds.index(), builds.rebuilders().getFirst().store());
+    UnpublishedWheelSdistFinder unpublished =
+        new UnpublishedWheelSdistFinder(builds.index(), builds.rebuilders().getFirst().store());
     originals.replaceAll(original ->
-        original instanceof Original.OnDisk wheel
+        original instanceof WheelToVerify.OnDisk wheel
                 && VerifyTargets.isReleaseFolder(wheel.path().resolveSibling(""))
             ? unpublished.withSource(wheel)
             : original);
     List<InterpreterFilteredRequirements> inputs = builds.inputs();
     inputs.stream()
         .filter(input -> targets.pipes().contains(input.path()))
-        .forEach(input -> InputCoverage.requireContent(List.of(input)));
+        .forEach(input -> SkippedRequirementCollector.requireContent(List.of(input)));
     if (Stream.of(dependencies, originals, targets.recorded(), targets.environments())
         .allMatch(List::isEmpty)) {
-      InputCoverage.requireContent(inputs);
+      SkippedRequirementCollector.requireContent(inputs);
     }
     findNoBinary(inputs, builds.rebuilders().getFirst());
     inputs.forEach(input -> addLines(input, input.lines()));
@@ -130,11 +130,13 @@ public final class VerifyTargetsResolver {
   /// Adds the packages whose markers do not hold here.
   public void addOtherPlatforms(
       List<InterpreterFilteredRequirements> inputs, GroupAndExtraSelection selection) {
-    Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
-    inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
+    Set<Release> here =
+        dependencies.stream().map(DependencyToVerify::release).collect(Collectors.toSet());
+    inputs.forEach(
+        input -> addLines(input, OtherPlatformRequirementFinder.lines(input, selection)));
     dropRepeated();
     dependencies.stream()
-        .map(Dependency::release)
+        .map(DependencyToVerify::release)
         .filter(release -> !here.contains(release))
         .forEach(behindMarkers::add);
   }
@@ -149,9 +151,10 @@ public final class VerifyTargetsResolver {
         targets
             .baseline()
             .map(earlier ->
-                new BaselineReader(earlier, builds.python(), selection, behindMarkers, listener)
+                new BaselineLockFileReader(
+                        earlier, builds.python(), selection, behindMarkers, listener)
                     .compare(builds.inputs(), store));
-    List<Dependency> unchanged =
+    List<DependencyToVerify> unchanged =
         diff.stream().flatMap(one -> dependencies.stream().filter(one::isUnchanged)).toList();
     dependencies.removeAll(unchanged);
     if (unchanged.stream().anyMatch(one -> one.hashes().isEmpty())) {
@@ -161,11 +164,15 @@ public final class VerifyTargetsResolver {
     direct.forEach((result, line) -> {
       if (diff.filter(one -> one.isUnchanged(line)).isPresent()
           && unknown.removeIf(result::equals)) {
-        leftOut.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED, result.artifact().subject()));
+        leftOut.add(
+            new VerificationCoverage.LeftOut(
+                VerificationCoverage.Reason.UNCHANGED, result.artifact().subject()));
       }
     });
     unchanged.forEach(one ->
-        leftOut.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED, one.release().displayName())));
+        leftOut.add(
+            new VerificationCoverage.LeftOut(
+                VerificationCoverage.Reason.UNCHANGED, one.release().displayName())));
   }
 
   private void addLines(InterpreterFilteredRequirements input, List<RequirementLine> lines) {
@@ -176,7 +183,7 @@ public final class VerifyTargetsResolver {
           .name()
           .ifPresent(
               name -> byName.computeIfAbsent(name.value(), _ -> new ArrayList<>()).add(line));
-      Dependency.of(line)
+      DependencyToVerify.of(line)
           .ifPresentOrElse(
               dependencies::add,
               () -> {
@@ -215,18 +222,18 @@ public final class VerifyTargetsResolver {
   }
 
   /// The result of an entry that is not one release of an index.
-  private static VerificationResult withoutRelease(RequirementTarget target) {
-    Artifact shown = Artifact.named(target.toString());
+  private static WheelVerificationResult withoutRelease(RequirementTarget target) {
+    DistributionFileId shown = DistributionFileId.named(target.toString());
     return switch (target) {
       case RequirementTarget.Named named ->
-          VerificationResult.unknown(
+          WheelVerificationResult.unknown(
               shown, "is not pinned; write " + named.requirement().name() + "==VERSION");
       case RequirementTarget.Invalid odd ->
-          VerificationResult.unknown(
-              odd.name().map(name -> Artifact.of(name, odd.version())).orElse(shown),
+          WheelVerificationResult.unknown(
+              odd.name().map(name -> DistributionFileId.of(name, odd.version())).orElse(shown),
               ProblemFormatter.oneLine(odd.problem()));
       case RequirementTarget.NonIndexDependency other ->
-          VerificationResult.directReference(other.project(), other.version(), other.source());
+          WheelVerificationResult.directReference(other.project(), other.version(), other.source());
       case RequirementTarget.Url _,
           RequirementTarget.ArchivePath _,
           RequirementTarget.Git _,
@@ -234,15 +241,15 @@ public final class VerifyTargetsResolver {
           target
               .name()
               .map(name ->
-                  VerificationResult.directReference(
+                  WheelVerificationResult.directReference(
                       name,
                       Optional.empty(),
                       new DependencyUrlOrPath(
                           target instanceof RequirementTarget.Url url
                               ? url.uri().toString()
                               : target.toString())))
-              .orElseGet(
-                  () -> VerificationResult.unknown(shown, "names no project; write NAME @ URL"));
+              .orElseGet(() ->
+                  WheelVerificationResult.unknown(shown, "names no project; write NAME @ URL"));
     };
   }
 }

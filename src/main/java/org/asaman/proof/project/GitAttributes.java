@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.proof.tree.CommitFiles;
-import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.ArchiveMemberPaths;
+import org.asaman.proof.tree.CommitFileTree;
 
 /// What the `.gitattributes` files of a project's folder, and of those around it, say of a path.
 public final class GitAttributes {
@@ -20,14 +20,14 @@ public final class GitAttributes {
   private static final Pattern LINE =
       Pattern.compile("\\s*+(?:\"([^\"]*+)\"|([^\\s#!]\\S*+))\\s++(\\S.*+)");
 
-  private record Line(Glob glob, boolean foldersOnly, List<String> words) {}
+  private record Line(BoundedGlobMatcher glob, boolean foldersOnly, List<String> words) {}
 
-  private final ProjectFolder folder;
+  private final TrackingProjectFileReader folder;
   private final Map<String, List<Line>> files = new HashMap<>();
   private final Map<String, List<String>> macros =
       new HashMap<>(Map.of("binary", List.of("-text")));
 
-  GitAttributes(ProjectFolder folder) {
+  GitAttributes(TrackingProjectFileReader folder) {
     this.folder = folder;
   }
 
@@ -43,18 +43,18 @@ public final class GitAttributes {
   /// Whether `git archive` leaves out a file, or a folder around it.
   boolean isUnexported(String path) {
     String place = place(path);
-    return Stream.concat(Stream.of(place), FilePaths.above(place).stream())
+    return Stream.concat(Stream.of(place), ArchiveMemberPaths.above(place).stream())
         .anyMatch(one -> inRepository(one, "export-ignore").equals(Optional.of(SET)));
   }
 
   private String place(String path) {
-    return folder.tree instanceof CommitFiles commit ? commit.place(path) : path;
+    return folder.tree instanceof CommitFileTree commit ? commit.place(path) : path;
   }
 
   /// The last line decides, and an inner file outweighs an outer one.
   private synchronized Optional<String> inRepository(String path, String name) {
     Optional<String> value = Optional.empty();
-    for (String outer : FilePaths.above(path).reversed()) {
+    for (String outer : ArchiveMemberPaths.above(path).reversed()) {
       for (Line line : files.computeIfAbsent(outer, this::read)) {
         List<String> words =
             line.words().stream()
@@ -85,7 +85,7 @@ public final class GitAttributes {
 
   private List<Line> read(String outer) {
     String text =
-        folder.tree instanceof CommitFiles commit
+        folder.tree instanceof CommitFileTree commit
             ? commit.textAt(outer + FILE)
             : folder.tree.text(outer + FILE);
     List<Line> lines = new ArrayList<>();

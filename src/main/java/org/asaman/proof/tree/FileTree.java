@@ -22,7 +22,7 @@ public interface FileTree {
   NavigableSet<String> paths();
 
   /// The file must exist.
-  Fingerprint fingerprint(String path);
+  FileContentFingerprint fingerprint(String path);
 
   /// Empty if the file is missing or larger than `most` bytes. A source gives 4 MiB at most.
   Optional<byte[]> content(String path, int most);

@@ -4,11 +4,11 @@ import java.util.Optional;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.TrustedBuildersConfig;
-import org.asaman.proof.input.HostedWheels;
-import org.asaman.proof.model.Strictness;
-import org.asaman.proof.policy.Policy;
+import org.asaman.proof.input.PublishedDistributionFetcher;
+import org.asaman.proof.model.VerificationStrictness;
+import org.asaman.proof.policy.VerificationPolicy;
 
-/// How a [Verifier] works.
+/// How a [WheelVerificationService] works.
 ///
 /// @param program its name and version
 /// @param request the input files, indexes, interpreters and sandbox
@@ -21,20 +21,20 @@ public record VerifyOptions(
     String program,
     BuildRequest request,
     GroupAndExtraSelection selection,
-    HostedWheels.Kind kind,
+    PublishedDistributionFetcher.Kind kind,
     boolean quick,
     boolean allPlatforms,
     boolean machineCode,
     boolean namesResult,
     int tries,
-    RebuildMode rebuild,
+    LocalRebuildPolicy rebuild,
     Optional<TrustedBuildersConfig> trust,
-    Policy policy) {
+    VerificationPolicy policy) {
   public static final int TRIES = 24;
 
   /// Whether `verify wheels` also compiles the packages that `only-binary` names.
   boolean compilesPublishedWheels() {
-    return machineCode || namesResult || policy.strictness() != Strictness.DEFAULT;
+    return machineCode || namesResult || policy.strictness() != VerificationStrictness.DEFAULT;
   }
 
   /// A server rebuilds everything itself: its users need not trust the builders that its checkout
@@ -44,18 +44,18 @@ public record VerifyOptions(
       BuildRequest request,
       GroupAndExtraSelection selection,
       boolean machineCode,
-      Policy policy) {
+      VerificationPolicy policy) {
     return new VerifyOptions(
         program,
         request,
         selection,
-        HostedWheels.Kind.BEST,
+        PublishedDistributionFetcher.Kind.BEST,
         false,
         false,
         machineCode,
         true,
         TRIES,
-        RebuildMode.ALWAYS,
+        LocalRebuildPolicy.ALWAYS,
         Optional.empty(),
         policy);
   }

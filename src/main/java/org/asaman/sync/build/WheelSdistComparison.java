@@ -15,22 +15,22 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.proof.input.SyncedWheels;
-import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Result;
-import org.asaman.proof.model.ResultText;
-import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.policy.DecidedWheel;
-import org.asaman.proof.policy.Policy;
-import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.model.ResultAndFindingFormatter;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.policy.WheelWithPolicyDecisions;
 import org.asaman.proof.verify.VerifyOptions;
+import org.asaman.proof.verify.WheelVerificationService;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 
 /// Compares each newly added `only-binary` wheel with its sdist, and warns if they differ.
 record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
   void run(SyncPlan plan) throws InterruptedException {
-    Map<Path, SyncedWheels.Published> added = new TreeMap<>();
+    Map<Path, SyncedWheelsToVerify.Published> added = new TreeMap<>();
     for (PlannedWheel planned : plan.wheels()) {
       if (planned.published().isPresent() && !planned.line().listsOnlyWheels()) {
         planned
@@ -44,20 +44,20 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
     }
     log.onEvent(new ProgressEvent.Stage("comparing published wheels with their sdists"));
     BuildRequest build = plan.request().build().withPythons(List.of());
-    Policy policy =
-        Policy.of(
+    VerificationPolicy policy =
+        VerificationPolicy.of(
             Optional.of(VerificationResultLabel.COMPILED),
             UnixFileOwnership.readVerifyConfig(
                     ProjectDependencyFiles.settingsLookupPath(plan.request().input()))
                 .verify());
     try {
-      new Verifier(
+      new WheelVerificationService(
               engine,
               VerifyOptions.ofServer(
                   engine.program(), build, build.packages().selection(), false, policy),
               _ -> {})
           .screen(
-              new SyncedWheels(
+              new SyncedWheelsToVerify(
                   build,
                   plan.project().targets().getFirst().input(),
                   List.of(),
@@ -70,18 +70,19 @@ record WheelSdistComparison(WheelBuildService engine, ProgressListener log) {
     }
   }
 
-  private void warn(DecidedWheel decided) {
-    VerificationResult result = decided.result();
-    List<Finding> findings =
-        decided.wheel().open().findings().stream().filter(Finding::differs).toList();
-    if (decided.wheel().fails() && (!findings.isEmpty() || result.result() == Result.UNKNOWN)) {
+  private void warn(WheelWithPolicyDecisions decided) {
+    WheelVerificationResult result = decided.result();
+    List<VerificationFinding> findings =
+        decided.wheel().open().findings().stream().filter(VerificationFinding::differs).toList();
+    if (decided.wheel().fails()
+        && (!findings.isEmpty() || result.result() == WheelMatchLevel.UNKNOWN)) {
       log.warn(
           "%s: %s; to see more, run asaman verify --quick %s"
               .formatted(
                   result.artifact().subject(),
                   findings.isEmpty()
                       ? "its published wheel is not compared: " + result.summary()
-                      : "in its published wheel, " + ResultText.worst(findings),
+                      : "in its published wheel, " + ResultAndFindingFormatter.worst(findings),
                   ShellQuoter.quote(result.artifact().subject().replace(" ", "=="))));
     }
   }

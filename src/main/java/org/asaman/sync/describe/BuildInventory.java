@@ -22,7 +22,7 @@ import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
-import org.asaman.proof.evidence.BuildTools;
+import org.asaman.proof.evidence.WheelBuildToolInventory;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectFinder;
@@ -39,7 +39,9 @@ import org.asaman.sync.read.WheelFile;
 /// @param claimed what the other files say, which nothing has verified
 /// @param outdated why the lock of a project cannot describe its wheels
 public record BuildInventory(
-    List<BuildTools> synced, List<BuildTools> claimed, List<Problem> outdated) {
+    List<WheelBuildToolInventory> synced,
+    List<WheelBuildToolInventory> claimed,
+    List<Problem> outdated) {
   /// Returns the folders to search if the user names none.
   public static List<Path> defaultFolders() {
     return Stream.concat(
@@ -70,7 +72,7 @@ public record BuildInventory(
     Lazy<PythonInterpreter> host =
         new Lazy<>(() -> PythonInterpreter.probe(BuildRequest.DEFAULT_PYTHON, variables));
     files.removeIf(file -> outputs.keySet().stream().anyMatch(file::startsWith));
-    List<BuildTools> synced = new ArrayList<>();
+    List<WheelBuildToolInventory> synced = new ArrayList<>();
     List<Problem> outdated = new ArrayList<>();
     for (SyncOutputFolder output : outputs.values()) {
       List<Path> content =
@@ -97,7 +99,9 @@ public record BuildInventory(
       }
     }
     return new BuildInventory(
-        synced, files.stream().flatMap(file -> BuildTools.read(file).stream()).toList(), outdated);
+        synced,
+        files.stream().flatMap(file -> WheelBuildToolInventory.read(file).stream()).toList(),
+        outdated);
   }
 
   private static void warnOfUnlisted(
@@ -139,7 +143,7 @@ public record BuildInventory(
     }
   }
 
-  private static List<BuildTools> describe(PlannedWheel planned, SyncPlan plan) {
+  private static List<WheelBuildToolInventory> describe(PlannedWheel planned, SyncPlan plan) {
     if (planned.action() == PlannedWheel.Action.SHARE) {
       return List.of();
     }
@@ -148,13 +152,14 @@ public record BuildInventory(
       // An older verified file has only hashes, so any of them may belong to this target.
       return plan.fetchable(planned).stream()
           .map(wheel ->
-              BuildTools.of(
+              WheelBuildToolInventory.of(
                   planned.subject(), LockedBuilds.describe(planned, wheel.hash()), repairs))
           .toList();
     }
     WheelFile wheel = planned.chosenWheel();
     return List.of(
-        BuildTools.of(wheel.fileName(), LockedBuilds.describe(planned, wheel.hash()), repairs));
+        WheelBuildToolInventory.of(
+            wheel.fileName(), LockedBuilds.describe(planned, wheel.hash()), repairs));
   }
 
   /// Whether a wheel that a synced project builds is not there to be searched.
@@ -162,7 +167,7 @@ public record BuildInventory(
     return synced.stream().anyMatch(build -> !build.isComplete() && !build.isPublished());
   }
 
-  public List<BuildTools> all() {
+  public List<WheelBuildToolInventory> all() {
     return Stream.concat(synced.stream(), claimed.stream()).toList();
   }
 
@@ -171,12 +176,12 @@ public record BuildInventory(
   public Set<String> knownHashes() {
     Set<String> known =
         all().stream()
-            .filter(BuildTools::isComplete)
-            .map(BuildTools::sha256)
+            .filter(WheelBuildToolInventory::isComplete)
+            .map(WheelBuildToolInventory::sha256)
             .collect(Collectors.toCollection(HashSet::new));
     synced.stream()
         .filter(build -> !build.isComplete())
-        .map(BuildTools::sha256)
+        .map(WheelBuildToolInventory::sha256)
         .forEach(known::remove);
     return known;
   }

@@ -9,8 +9,8 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.evidence.Part;
-import org.asaman.proof.evidence.ShippedWheel;
+import org.asaman.proof.evidence.SbomPythonPackage;
+import org.asaman.proof.evidence.SbomWheelWithBuildInputs;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.read.WheelFile;
 
@@ -20,10 +20,10 @@ public final class LockedBuilds {
   private LockedBuilds() {}
 
   /// Describes the wheel with this hash. Its file need not be there.
-  public static ShippedWheel describe(PlannedWheel planned, Hash hash) {
+  public static SbomWheelWithBuildInputs describe(PlannedWheel planned, Hash hash) {
     Release release = planned.wheel().map(WheelFile::release).orElseGet(planned::lockedRelease);
-    Part wheel =
-        new Part(
+    SbomPythonPackage wheel =
+        new SbomPythonPackage(
             release.name().value(),
             release.version().toString(),
             hash.hex(),
@@ -36,9 +36,9 @@ public final class LockedBuilds {
     return planned
         .entry()
         .map(entry ->
-            new ShippedWheel(
+            new SbomWheelWithBuildInputs(
                 wheel,
-                ShippedWheel.listed(entry.sdist()),
+                SbomWheelWithBuildInputs.listed(entry.sdist()),
                 tools(entry, lock),
                 lock.toolchain()
                     .map(shared -> shared.with(entry.pins()).packages())
@@ -47,11 +47,11 @@ public final class LockedBuilds {
                 entry.pins().wraps(),
                 List.of(),
                 false))
-        .orElseGet(() -> ShippedWheel.withoutBuild(wheel, true));
+        .orElseGet(() -> SbomWheelWithBuildInputs.withoutBuild(wheel, true));
   }
 
   /// Returns a package's build tools, and then the tools that built any of them from source.
-  private static List<Part> tools(LockedPackage entry, BuildLock lock) {
+  private static List<SbomPythonPackage> tools(LockedPackage entry, BuildLock lock) {
     return Stream.concat(
             Stream.of(entry),
             lock.sourceBuildClosure(entry.release()).stream()
@@ -63,13 +63,13 @@ public final class LockedBuilds {
   }
 
   /// A build tool gets a hash only if the lock allows a single wheel of it.
-  private static Part tool(PinnedBuildRequirement pin, BuildLock lock) {
+  private static SbomPythonPackage tool(PinnedBuildRequirement pin, BuildLock lock) {
     List<String> hashes =
         lock.filesFor(pin).orElse(List.of()).stream()
             .filter(DistributionFile::isWheel)
             .map(file -> file.sha256().orElse(""))
             .toList();
-    return new Part(
+    return new SbomPythonPackage(
         pin.name().value(),
         pin.version().toString(),
         hashes.size() == 1 ? hashes.getFirst() : "",

@@ -16,8 +16,8 @@ import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.Provenance;
-import org.asaman.proof.evidence.Witnesses;
+import org.asaman.proof.evidence.SlsaProvenance;
+import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.WheelFile;
@@ -90,7 +90,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
       VerifiedFile content,
       RequirementsFile requirements,
       MarkerEnvironment environment,
-      Optional<Witnesses> builders) {
+      Optional<TrustedBuilderVoteCollector> builders) {
     if (builders.isEmpty()) {
       return;
     }
@@ -103,9 +103,9 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
       WheelFile wheel = planned.chosenWheel();
       if (planned.entry().isPresent() && hashes.contains(wheel.hash())) {
-        Witnesses.Question question =
-            new Witnesses.Question(
-                Provenance.Kind.BUILD,
+        TrustedBuilderVoteCollector.Question question =
+            new TrustedBuilderVoteCollector.Question(
+                SlsaProvenance.Kind.BUILD,
                 wheel.name(),
                 wheel.digest().hash(),
                 planned.entry().get().sdist().sha256().orElseThrow(),

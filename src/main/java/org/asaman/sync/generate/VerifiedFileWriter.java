@@ -30,8 +30,8 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.proof.evidence.Witnesses;
-import org.asaman.proof.model.Result;
+import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.model.WheelMatchLevel;
 import org.asaman.sync.describe.ListedPlan;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.verified.OutputFormat;
@@ -199,7 +199,7 @@ public record VerifiedFileWriter(
         .beside(source.releasesBeside(selection));
   }
 
-  private Witnesses builders(Path input, int count) {
+  private TrustedBuilderVoteCollector builders(Path input, int count) {
     TrustedBuildersConfig trust =
         UnixFileOwnership.readConfigBeside(input)
             .trust()
@@ -214,9 +214,9 @@ public record VerifiedFileWriter(
             + " cannot be met: you trust "
             + ProblemFormatter.pluralize(trust.builders().size(), "builder"),
         Hint.of("add others to [tool.asaman.trust]; a build here does not count"));
-    return new Witnesses(
+    return new TrustedBuilderVoteCollector(
         trust.withQuorum(count),
-        Result.MATCH,
+        WheelMatchLevel.MATCH,
         PackageIndexClient.withoutIndex(
             Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
         _ -> {},

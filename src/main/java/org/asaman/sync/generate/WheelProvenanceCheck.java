@@ -25,8 +25,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.evidence.Witnesses;
-import org.asaman.proof.model.Votes;
+import org.asaman.proof.evidence.TrustedBuilderVoteCollector;
+import org.asaman.proof.model.TrustedBuilderVotes;
 import org.asaman.sync.verified.VerifiedFile;
 
 /// Rejects a wheel that was built from other sources or tools than the locks pin, or that too few
@@ -57,7 +57,7 @@ public final class WheelProvenanceCheck {
   }
 
   /// Throws one error that lists every rejected wheel. Signatures are checked only with `--quorum`.
-  public void require(VerifiedFile file, Optional<Witnesses> builders) {
+  public void require(VerifiedFile file, Optional<TrustedBuilderVoteCollector> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
       for (AvailableWheelInventory.CheckedWheel wheel : line.wheels()) {
@@ -67,7 +67,7 @@ public final class WheelProvenanceCheck {
         }
       }
     }
-    builders.ifPresent(Witnesses::warnOfUseless);
+    builders.ifPresent(TrustedBuilderVoteCollector::warnOfUseless);
     AsamanException.throwIfAny(problems.stream().distinct().toList());
   }
 
@@ -82,7 +82,7 @@ public final class WheelProvenanceCheck {
                 .anyMatch(wheel -> wheel.version(name).isPresent()));
   }
 
-  private Optional<Problem> checkWheel(Path wheel, Optional<Witnesses> builders) {
+  private Optional<Problem> checkWheel(Path wheel, Optional<TrustedBuilderVoteCollector> builders) {
     BuildRecord record = BuildRecord.read(Path.of(wheel + BuildRecord.SUFFIX));
     String name = String.valueOf(wheel.getFileName());
     // If a package is listed twice, prefer the line whose marker matches this Python.
@@ -113,10 +113,14 @@ public final class WheelProvenanceCheck {
         .map(Problem.class::cast)
         .or(() ->
             builders.flatMap(trusted ->
-                checkQuorum(name, trusted.ask(Witnesses.Question.of(record, expected)), listener)));
+                checkQuorum(
+                    name,
+                    trusted.ask(TrustedBuilderVoteCollector.Question.of(record, expected)),
+                    listener)));
   }
 
-  static Optional<Problem> checkQuorum(String wheel, Votes votes, ProgressListener listener) {
+  static Optional<Problem> checkQuorum(
+      String wheel, TrustedBuilderVotes votes, ProgressListener listener) {
     if (!votes.suffice()) {
       return Optional.of(new Problem.BadWheel(wheel, "", votes.toString()));
     }

@@ -15,9 +15,9 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.installed.EnvironmentDrift;
+import org.asaman.proof.check.installed.VenvDifferences;
 import org.asaman.proof.check.installed.VirtualEnvironment;
-import org.asaman.proof.model.Finding;
+import org.asaman.proof.model.VerificationFinding;
 
 /// Removes the files that an interrupted install left in an environment.
 record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manifest) {
@@ -52,10 +52,10 @@ record EnvironmentCleanup(VirtualEnvironment environment, InstallManifest manife
   /// Deletes stale bytecode, and the files that asaman or uv wrote but no installed package owns.
   ///
   /// @return the other files that no package owns
-  List<Finding> removeStrays(EnvironmentDrift drift) {
-    List<Finding> remaining = new ArrayList<>();
+  List<VerificationFinding> removeStrays(VenvDifferences drift) {
+    List<VerificationFinding> remaining = new ArrayList<>();
     List<Path> obsolete = new ArrayList<>(drift.bytecode());
-    for (Finding stray : drift.stray()) {
+    for (VerificationFinding stray : drift.stray()) {
       Path file = environment.sitePackages().resolve(stray.member()).normalize();
       if (manifest.files().contains(stray.member())
           || UV_TEMP_FILE.matcher(stray.member()).matches()) {

@@ -28,7 +28,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.proof.check.installed.LockedPackages;
+import org.asaman.proof.check.installed.ProjectLockedPackages;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
@@ -50,7 +50,7 @@ final class ExtraneousPackages {
   private final Map<String, String> markers;
 
   /// Every package that the project locks, in any group, extra or other requirements file.
-  private final Supplier<LockedPackages> locked;
+  private final Supplier<ProjectLockedPackages> locked;
 
   /// The packages that uv, Poetry or a similar tool may have installed, which asaman leaves alone.
   private final Supplier<Set<ProjectName>> allowed;
@@ -67,11 +67,13 @@ final class ExtraneousPackages {
     Supplier<List<RequirementLine>> otherFiles =
         new Lazy<>(() ->
             request.installer() == PackageManager.PIP
-                ? LockedPackages.in(request.root()).map(LockedPackages::lines).orElse(List.of())
+                ? ProjectLockedPackages.in(request.root())
+                    .map(ProjectLockedPackages::lines)
+                    .orElse(List.of())
                 : List.<RequirementLine>of());
     this.locked =
         new Lazy<>(() ->
-            new LockedPackages(
+            new ProjectLockedPackages(
                 List.of(request.input()),
                 Stream.concat(input.allEntries().stream(), otherFiles.get().stream()).toList(),
                 Optional.empty()));

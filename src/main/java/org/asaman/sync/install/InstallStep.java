@@ -23,13 +23,13 @@ import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.installed.EnvironmentDrift;
-import org.asaman.proof.check.installed.HashedWheel;
-import org.asaman.proof.check.installed.InstalledWheel;
+import org.asaman.proof.check.installed.InstalledWheelComparer;
+import org.asaman.proof.check.installed.VenvDifferences;
 import org.asaman.proof.check.installed.VirtualEnvironment;
-import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.ResultText;
-import org.asaman.proof.model.Rule;
+import org.asaman.proof.check.installed.WheelFileHashes;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.ResultAndFindingFormatter;
+import org.asaman.proof.model.VerificationFinding;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
@@ -150,11 +150,11 @@ public final class InstallStep {
         .removeBrokenMetadata(name -> wanted.has(name) || local.hasName(name))) {
       environment = readEnvironment();
     }
-    Map<Release, HashedWheel> expected = hasher.readAll(wanted.files());
+    Map<Release, WheelFileHashes> expected = hasher.readAll(wanted.files());
     for (int round = 0; ; round++) {
-      EnvironmentDrift drift = EnvironmentDrift.of(environment, expected, request.output(), python);
+      VenvDifferences drift = VenvDifferences.of(environment, expected, request.output(), python);
       EnvironmentCleanup cleanup = new EnvironmentCleanup(environment, manifest);
-      List<Finding> strays = cleanup.removeStrays(drift);
+      List<VerificationFinding> strays = cleanup.removeStrays(drift);
       List<Release> others =
           environment.releases().stream()
               .filter(release -> !wanted.has(release.name()) && !local.has(environment, release))
@@ -168,7 +168,7 @@ public final class InstallStep {
         // Fail on an unexpected symlink: uv would follow it and delete the files that it points to.
         failIfAny(
             strays.stream()
-                .filter(stray -> stray.rule() == Rule.INSTALLED_LINK)
+                .filter(stray -> stray.rule() == FindingType.INSTALLED_LINK)
                 .map(InstallStep::describe)
                 .toList());
         apply(obsolete, wheels, folders);
@@ -199,7 +199,7 @@ public final class InstallStep {
 
   /// Lists the installed packages and files that asaman could not compare with their source.
   private EnvironmentReport report(
-      EnvironmentDrift drift, List<LegacyEditables.EggLink> links, List<Finding> data) {
+      VenvDifferences drift, List<LegacyEditables.EggLink> links, List<VerificationFinding> data) {
     Stream<String> packages =
         environment.releases().stream()
             .filter(release ->
@@ -239,7 +239,8 @@ public final class InstallStep {
                 || replaced.contains(release.name())
                 || rebuilt.contains(release))
         .forEach(release -> files.addAll(environment.recorded(release)));
-    wheels.forEach(wheel -> files.addAll(InstalledWheel.members(environment, hasher.read(wheel))));
+    wheels.forEach(
+        wheel -> files.addAll(InstalledWheelComparer.members(environment, hasher.read(wheel))));
     manifest.begin(
         incoming.stream().filter(release -> !foreign.contains(release.name())).toList(), files);
     installer.uninstall(removed);
@@ -262,7 +263,7 @@ public final class InstallStep {
   /// Throws if the environment differs from the wheels. A difference in the user's own project is
   /// only a warning, because its build backend may use a layout that asaman does not know.
   private void requireClean(
-      EnvironmentDrift drift, List<WheelFile> differing, List<Finding> strays) {
+      VenvDifferences drift, List<WheelFile> differing, List<VerificationFinding> strays) {
     List<String> errors = new ArrayList<>();
     drift
         .obstacle()
@@ -271,7 +272,7 @@ public final class InstallStep {
     drift
         .changed()
         .forEach((release, findings) -> {
-          String line = release.displayName() + ": " + ResultText.worst(findings);
+          String line = release.displayName() + ": " + ResultAndFindingFormatter.worst(findings);
           if (environment.ownReleases().contains(release)) {
             planner.listener().warn(line);
           } else {
@@ -287,8 +288,8 @@ public final class InstallStep {
     failIfAny(errors);
   }
 
-  private static String describe(Finding stray) {
-    return ResultText.worst(List.of(stray));
+  private static String describe(VerificationFinding stray) {
+    return ResultAndFindingFormatter.worst(List.of(stray));
   }
 
   private void failIfAny(List<String> errors) {

@@ -16,8 +16,8 @@ import org.asaman.formats.problem.Hint;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Rule;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.VerificationFinding;
 
 /// The editable installs that `setup.py develop` made in an environment. They have no `RECORD`.
 record LegacyEditables(Path site, List<EggLink> links) {
@@ -56,9 +56,9 @@ record LegacyEditables(Path site, List<EggLink> links) {
   }
 
   /// Whether `setup.py develop` wrote this file: an `.egg-link`, `easy-install.pth` or a script.
-  boolean ownsFile(Finding stray) {
+  boolean ownsFile(VerificationFinding stray) {
     Path file = site.resolve(stray.member());
-    if (links.isEmpty() || stray.rule() != Rule.INSTALLED_STRAY) {
+    if (links.isEmpty() || stray.rule() != FindingType.INSTALLED_STRAY) {
       return false;
     }
     return stray.member().equals(PATH_FILE)

@@ -19,8 +19,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.check.installed.EnvironmentDrift;
-import org.asaman.proof.check.installed.OwnProject;
+import org.asaman.proof.check.installed.InstalledFirstPartyProject;
+import org.asaman.proof.check.installed.VenvDifferences;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
@@ -125,7 +125,7 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
         .isPresent();
   }
 
-  List<LocalProjectFolder> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {
+  List<LocalProjectFolder> toInstall(VirtualEnvironment environment, VenvDifferences drift) {
     return folders.stream()
         .filter(folder ->
             installed(environment, List.of(folder)).stream()
@@ -139,7 +139,9 @@ record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
   /// Returns the newest modification time of the build configuration or, for a non-editable
   /// install, of any file or folder. A folder's time reveals added and deleted files.
   private static long lastChange(LocalProjectFolder folder) {
-    return (folder.editable() ? configFiles(folder) : OwnProject.entries(folder.path()))
+    return (folder.editable()
+            ? configFiles(folder)
+            : InstalledFirstPartyProject.entries(folder.path()))
         .mapToLong(file -> file.toFile().lastModified())
         .max()
         .orElse(0);

@@ -10,7 +10,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.sync.read.UvSettings;
 import org.asaman.sync.read.WheelFile;
 
@@ -58,7 +58,8 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
   private boolean hasOtherVersion(ProjectName name) {
     return Optional.ofNullable(installed.byName().get(name))
         .flatMap(entry ->
-            Dependency.of(entry.line()).filter(pin -> !pin.release().equals(entry.release())))
+            DependencyToVerify.of(entry.line())
+                .filter(pin -> !pin.release().equals(entry.release())))
         .isPresent();
   }
 }

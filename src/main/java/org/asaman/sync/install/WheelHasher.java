@@ -10,24 +10,24 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.check.installed.HashedWheel;
+import org.asaman.proof.check.installed.WheelFileHashes;
 import org.asaman.sync.read.WheelFile;
 
 /// Reads each wheel once for all steps of an install, and begins while others still download.
 public final class WheelHasher implements AutoCloseable {
   private final ExecutorService background = Executors.newSingleThreadExecutor();
-  private final ComputeOnceMap<Path, HashedWheel> hashed = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, WheelFileHashes> hashed = new ComputeOnceMap<>();
 
   /// Begins with a wheel that will probably be installed. Only [#read] reports a failure.
   public void begin(WheelFile wheel) {
     Future<?> _ = background.submit(() -> read(wheel));
   }
 
-  HashedWheel read(WheelFile wheel) {
-    return hashed.get(wheel.file(), () -> HashedWheel.read(wheel.release(), wheel.file()));
+  WheelFileHashes read(WheelFile wheel) {
+    return hashed.get(wheel.file(), () -> WheelFileHashes.read(wheel.release(), wheel.file()));
   }
 
-  Map<Release, HashedWheel> readAll(List<WheelFile> wheels) throws InterruptedException {
+  Map<Release, WheelFileHashes> readAll(List<WheelFile> wheels) throws InterruptedException {
     return ParallelTasks.map(
             Runtime.getRuntime().availableProcessors(),
             wheels,

@@ -30,7 +30,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.check.installed.EnvironmentDrift;
+import org.asaman.proof.check.installed.VenvDifferences;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.WheelFile;
 
@@ -149,7 +149,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     return byName.values().stream().map(Entry::wheel).toList();
   }
 
-  List<WheelFile> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {
+  List<WheelFile> toInstall(VirtualEnvironment environment, VenvDifferences drift) {
     Map<ProjectName, List<Release>> installed =
         environment.releases().stream().collect(Collectors.groupingBy(Release::name));
     return byName.values().stream()

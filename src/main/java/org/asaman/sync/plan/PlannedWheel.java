@@ -21,8 +21,8 @@ import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
-import org.asaman.proof.input.SyncedWheels;
-import org.asaman.proof.model.Dependency;
+import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.sync.read.SyncTarget;
 import org.asaman.sync.read.WheelFile;
 
@@ -84,7 +84,7 @@ public record PlannedWheel(
   /// Returns the package's name for messages, such as `six==1.16.0`.
   public String subject() {
     return release()
-        .or(() -> Dependency.of(line).map(Dependency::release))
+        .or(() -> DependencyToVerify.of(line).map(DependencyToVerify::release))
         .map(Release::toString)
         .orElse(line.target().toString());
   }
@@ -128,9 +128,9 @@ public record PlannedWheel(
   }
 
   /// Returns what `verify wheels` needs to check this `only-binary` wheel.
-  public SyncedWheels.Published toVerify(boolean stated, boolean rebuilds) {
+  public SyncedWheelsToVerify.Published toVerify(boolean stated, boolean rebuilds) {
     WheelFile file = chosenWheel();
-    return new SyncedWheels.Published(
+    return new SyncedWheelsToVerify.Published(
         line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
   }
 

@@ -21,7 +21,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileAccessTracker;
-import org.asaman.proof.model.Dependency;
+import org.asaman.proof.model.DependencyToVerify;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
 
@@ -108,7 +108,7 @@ public record ProjectLayout(
   public boolean lacksPin(RequirementLine line) {
     return hasTable()
         && line.target() instanceof RequirementTarget.Named
-        && Dependency.of(line).isEmpty();
+        && DependencyToVerify.of(line).isEmpty();
   }
 
   /// Whether another revision of the project keeps its choices in the same file: the settings, or

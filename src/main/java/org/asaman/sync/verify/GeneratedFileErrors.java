@@ -9,21 +9,21 @@ import org.asaman.formats.problem.Message;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.Artifact;
-import org.asaman.proof.model.Cause;
-import org.asaman.proof.model.Result;
-import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.model.WheelOutcome;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelToSdistStageResult;
+import org.asaman.proof.model.WheelVerificationResult;
 
 /// Collects the errors in generated files. Unlike findings in wheels, users cannot ignore them.
 final class GeneratedFileErrors {
 
-  private final List<VerificationResult> results = new ArrayList<>();
+  private final List<WheelVerificationResult> results = new ArrayList<>();
 
   void add(Path file, String problem) {
     results.add(
-        VerificationResult.notInPlan(
-            Artifact.named(DisplayTextSanitizer.escape(file.toString())), problem));
+        WheelVerificationResult.notInPlan(
+            DistributionFileId.named(DisplayTextSanitizer.escape(file.toString())), problem));
   }
 
   void add(Path file, Problem problem) {
@@ -41,19 +41,19 @@ final class GeneratedFileErrors {
   }
 
   void add(Release release, String problem) {
-    results.add(VerificationResult.notInPlan(Artifact.of(release), problem));
+    results.add(WheelVerificationResult.notInPlan(DistributionFileId.of(release), problem));
   }
 
   /// Records a wheel that an earlier sync left behind. Nothing is wrong with its content, but the
   /// folder is not ready for an installer.
   void addOutdated(Path wheel) {
     results.add(
-        VerificationResult.of(
-            Artifact.named(DisplayTextSanitizer.escape(wheel.toString())),
-            WheelOutcome.of(
-                Result.UNKNOWN,
+        WheelVerificationResult.of(
+            DistributionFileId.named(DisplayTextSanitizer.escape(wheel.toString())),
+            WheelToSdistStageResult.of(
+                WheelMatchLevel.UNKNOWN,
                 "is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync",
-                List.of(Cause.NOT_IN_PLAN),
+                List.of(MismatchOrFailureCause.NOT_IN_PLAN),
                 List.of(),
                 List.of())));
   }
@@ -61,18 +61,18 @@ final class GeneratedFileErrors {
   /// Records that a rebuilt wheel's hash differs from the one in the verified file.
   void addWrongHash(WheelWithBuildRecord rebuilt, Path verifiedFile) {
     results.add(
-        VerificationResult.of(
-            Artifact.of(rebuilt.name(), rebuilt.digest().hash()),
-            WheelOutcome.of(
-                Result.DIFFERS,
+        WheelVerificationResult.of(
+            DistributionFileId.of(rebuilt.name(), rebuilt.digest().hash()),
+            WheelToSdistStageResult.of(
+                WheelMatchLevel.DIFFERS,
                 "%s lists another hash than its source gives, so do not install it; find out who changed that file, delete the lines of %s there, and run asaman sync"
                     .formatted(verifiedFile, rebuilt.name().name()),
-                List.of(Cause.NOT_IN_PLAN),
+                List.of(MismatchOrFailureCause.NOT_IN_PLAN),
                 List.of(),
                 List.of())));
   }
 
-  List<VerificationResult> results() {
+  List<WheelVerificationResult> results() {
     return List.copyOf(results);
   }
 }

@@ -15,13 +15,13 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.proof.input.Baseline;
-import org.asaman.proof.input.SyncedResults;
-import org.asaman.proof.input.SyncedWheels;
+import org.asaman.proof.input.BaselineRevision;
+import org.asaman.proof.input.SyncOutputCheckResults;
+import org.asaman.proof.input.SyncedWheelsToVerify;
 import org.asaman.proof.input.VerifyTargets;
-import org.asaman.proof.model.Coverage;
-import org.asaman.proof.model.Since;
-import org.asaman.proof.verify.RebuildMode;
+import org.asaman.proof.model.SettingsLoosenedSinceBaseline;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.verify.LocalRebuildPolicy;
 import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.build.BuildResults;
 import org.asaman.sync.build.BuildStep;
@@ -45,17 +45,17 @@ public final class ProjectVerifier {
 
   private final WheelBuildService engine;
   private final VerifyOptions options;
-  private final Optional<Baseline> since;
+  private final Optional<BaselineRevision> since;
   private final ProgressListener listener;
   private final GeneratedFileErrors errors = new GeneratedFileErrors();
-  private final List<SyncedWheels> wheels = new ArrayList<>();
-  private final Set<Coverage.LeftOut> unchanged = new LinkedHashSet<>();
+  private final List<SyncedWheelsToVerify> wheels = new ArrayList<>();
+  private final Set<VerificationCoverage.LeftOut> unchanged = new LinkedHashSet<>();
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
       WheelBuildService engine,
       VerifyOptions options,
-      Optional<Baseline> since,
+      Optional<BaselineRevision> since,
       ProgressListener listener) {
     this.engine = engine;
     this.options = options;
@@ -74,7 +74,7 @@ public final class ProjectVerifier {
     WheelVerifier verifier = new WheelVerifier(committed, storage, trusted, planner, errors);
 
     BuildResults results = BuildResults.start(verifier.planFromScratch(options));
-    if (!options.quick() && options.rebuild() != RebuildMode.NEVER) {
+    if (!options.quick() && options.rebuild() != LocalRebuildPolicy.NEVER) {
       results = new BuildStep(engine, planner, verifier.rebuilds()).run(results);
     }
     SyncPlan plan = results.plan();
@@ -91,7 +91,7 @@ public final class ProjectVerifier {
   /// What was found in the wheel folders.
   ///
   /// @param targets also has the wheels that `asaman sync` did not build, for a separate check
-  public record Result(SyncedResults synced, VerifyTargets targets) {}
+  public record Result(SyncOutputCheckResults synced, VerifyTargets targets) {}
 
   /// Verifies these wheel folders, and the generated files of their projects.
   public Result run(List<SyncOutputFolder> folders, VerifyTargets targets)
@@ -107,7 +107,7 @@ public final class ProjectVerifier {
       }
       targets = new GeneratedFileComparer(folder, errors, listener).compare(inputs, targets);
     }
-    return new Result(new SyncedResults(wheels, errors.results(), coverage()), targets);
+    return new Result(new SyncOutputCheckResults(wheels, errors.results(), coverage()), targets);
   }
 
   /// Returns the project, or records an error if `sync --locked` would refuse its generated files.
@@ -138,10 +138,10 @@ public final class ProjectVerifier {
     }
   }
 
-  private Coverage coverage() {
+  private VerificationCoverage coverage() {
     List<BuildLockOptions> kinds = plans.stream().map(plan -> plan.request().kind()).toList();
     if (kinds.isEmpty()) {
-      return Coverage.NONE;
+      return VerificationCoverage.NONE;
     }
     List<String> pythons =
         kinds.stream().flatMap(kind -> kind.minorVersions().stream()).distinct().toList();
@@ -150,7 +150,10 @@ public final class ProjectVerifier {
     Optional<String> targets =
         Optional.of(String.join(", ", pythons) + LinuxTargetPlatform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
-    return new Coverage(targets, List.copyOf(unchanged), List.of(), empty)
-        .with(since.map(baseline -> new Since(baseline.reference(), List.of())), false);
+    return new VerificationCoverage(targets, List.copyOf(unchanged), List.of(), empty)
+        .with(
+            since.map(
+                baseline -> new SettingsLoosenedSinceBaseline(baseline.reference(), List.of())),
+            false);
   }
 }

@@ -26,8 +26,8 @@ import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.stress.Rebuilder;
-import org.asaman.proof.stress.Verdict;
+import org.asaman.proof.stress.WheelReproducibilityResult;
+import org.asaman.proof.stress.WheelReproducibilityVerifier;
 import org.asaman.sync.build.BuildPurpose;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -55,7 +55,7 @@ final class WheelRebuilds implements BuildPurpose {
   ///
   /// @param verdict empty if the project has no wheel file, and the verified file lists another
   ///   hash
-  record Rebuild(WheelWithBuildRecord wheel, Optional<Verdict> verdict) {}
+  record Rebuild(WheelWithBuildRecord wheel, Optional<WheelReproducibilityResult> verdict) {}
 
   /// @param committed the plan that a sync would make for the project as it is
   WheelRebuilds(SyncPlan committed, BuildPlanner planner) {
@@ -127,7 +127,8 @@ final class WheelRebuilds implements BuildPurpose {
             .flatMap(WheelRebuilds::withOwnRecord)
             .ifPresent(wheel ->
                 rebuilds.put(
-                    Key.of(planned), new Rebuild(wheel, Optional.of(Verdict.of(failure)))));
+                    Key.of(planned),
+                    new Rebuild(wheel, Optional.of(WheelReproducibilityResult.of(failure)))));
       }
     }
   }
@@ -147,12 +148,13 @@ final class WheelRebuilds implements BuildPurpose {
         Optional.ofNullable(inFolder.get(key))
             .filter(wheel -> !GitLfsPointerDetector.isPointer(wheel.file()));
     WheelWithBuildRecord tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
-    Optional<Verdict> verdict = Optional.empty();
+    Optional<WheelReproducibilityResult> verdict = Optional.empty();
     if (file.isPresent() || isListed(rebuilt)) {
       boolean sandbox = project.request().build().sandbox() != SandboxKind.NONE;
       Map<Release, WheelWithBuildRecord> expected = Map.of(built.release(), tested);
-      Rebuilder rebuilder =
-          new Rebuilder(engine, Set.of(), false, sandbox, expected, List.of(), planner.listener());
+      WheelReproducibilityVerifier rebuilder =
+          new WheelReproducibilityVerifier(
+              engine, Set.of(), false, sandbox, expected, List.of(), planner.listener());
       verdict = Optional.of(rebuilder.onBuilt(built).getFirst());
     }
     rebuilds.put(key, new Rebuild(tested, verdict));

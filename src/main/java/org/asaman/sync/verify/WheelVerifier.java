@@ -28,9 +28,9 @@ import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelTag;
-import org.asaman.proof.input.SyncedWheels;
-import org.asaman.proof.model.Coverage;
-import org.asaman.proof.verify.RebuildMode;
+import org.asaman.proof.input.SyncedWheelsToVerify;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.verify.LocalRebuildPolicy;
 import org.asaman.proof.verify.VerifyOptions;
 import org.asaman.sync.build.BuildPurpose;
 import org.asaman.sync.build.FetchStep;
@@ -80,7 +80,7 @@ final class WheelVerifier {
   /// Plans a sync as if the wheel folder were empty. Everything is rebuilt, except `only-binary`
   /// wheels, those unchanged since `--since`, and those that a trusted builder may have signed.
   SyncPlan planFromScratch(VerifyOptions options) throws InterruptedException {
-    boolean signed = options.trust().isPresent() && options.rebuild() != RebuildMode.ALWAYS;
+    boolean signed = options.trust().isPresent() && options.rebuild() != LocalRebuildPolicy.ALWAYS;
     SyncPlan plan =
         committed.withFetched(
             storage.isOutsideGit() ? committed.placeholders() : List.of(),
@@ -117,9 +117,9 @@ final class WheelVerifier {
   }
 
   /// Returns the comparison result of each wheel, and records an error for a wheel without one.
-  SyncedWheels results(SyncPlan plan, Consumer<Coverage.LeftOut> unchanged) {
-    List<SyncedWheels.Own> own = new ArrayList<>();
-    List<SyncedWheels.Published> published = new ArrayList<>();
+  SyncedWheelsToVerify results(SyncPlan plan, Consumer<VerificationCoverage.LeftOut> unchanged) {
+    List<SyncedWheelsToVerify.Own> own = new ArrayList<>();
+    List<SyncedWheelsToVerify.Published> published = new ArrayList<>();
     Set<WheelRebuilds.Key> seen = new HashSet<>();
     for (PlannedWheel planned : plan.wheels()) {
       Release release = planned.lockedRelease();
@@ -152,8 +152,8 @@ final class WheelVerifier {
             .ifPresent(GitLfsPointerDetector::rejectPointer);
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
-              new Coverage.LeftOut(
-                  Coverage.Reason.UNCHANGED_WHEEL, planned.chosenWheel().fileName()));
+              new VerificationCoverage.LeftOut(
+                  VerificationCoverage.Reason.UNCHANGED_WHEEL, planned.chosenWheel().fileName()));
         } else if (rebuilds.fileInFolder(planned).isEmpty() && !storage.isOutsideGit()) {
           errors.add(
               release,
@@ -169,11 +169,11 @@ final class WheelVerifier {
         errors.add(release, ProblemFormatter.oneLine(e.problem()));
       }
     }
-    return new SyncedWheels(
+    return new SyncedWheelsToVerify(
         project.request().build(), project.targets().getFirst().input(), own, published);
   }
 
-  private Optional<SyncedWheels.Own> own(PlannedWheel planned) {
+  private Optional<SyncedWheelsToVerify.Own> own(PlannedWheel planned) {
     SyncRequest request = project.request();
     Optional<WheelRebuilds.Rebuild> rebuild = rebuilds.of(planned);
     Optional<WheelWithBuildRecord> wheel =
@@ -200,7 +200,7 @@ final class WheelVerifier {
     BuildRequest build =
         request.build().withRequirementsAndSettings(List.of(), request.build().settings());
     return Optional.of(
-        new SyncedWheels.Own(
+        new SyncedWheelsToVerify.Own(
             WheelRebuildRequest.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
             rebuild.flatMap(WheelRebuilds.Rebuild::verdict),
@@ -215,7 +215,7 @@ final class WheelVerifier {
                     + ", and run asaman sync")));
   }
 
-  private Optional<SyncedWheels.Published> published(PlannedWheel planned) {
+  private Optional<SyncedWheelsToVerify.Published> published(PlannedWheel planned) {
     Release release = planned.lockedRelease();
     Optional<WheelFile> file =
         rebuilds.fileInFolder(planned).or(() -> planned.wheel().filter(WheelFile::exists));

@@ -369,7 +369,7 @@ final class AsamanCommandTest {
   void everyOptionOfTheOriginalStillWorks() {
     PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
     CommandSpec build =
-        Program.asaman(new Console(Map.of(), nowhere, nowhere))
+        CommandLineRunner.asaman(new Console(Map.of(), nowhere, nowhere))
             .getSubcommands()
             .get("build")
             .getCommandSpec();
@@ -526,7 +526,7 @@ final class AsamanCommandTest {
         all.addAll(List.of("--store", folder.resolve("store").toString()));
       }
     }
-    int exitCode = new Program("asaman", console).run(all.toArray(String[]::new));
+    int exitCode = new CommandLineRunner("asaman", console).run(all.toArray(String[]::new));
     return new Result(exitCode, out.toString(UTF_8), err.toString(UTF_8));
   }
 

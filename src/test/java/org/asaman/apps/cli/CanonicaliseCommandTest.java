@@ -46,7 +46,7 @@ final class CanonicaliseCommandTest {
             folder,
             Optional.empty(),
             (environment, out, err, args) ->
-                new Program("asaman", new Console(environment, out, err)).run(args))
+                new CommandLineRunner("asaman", new Console(environment, out, err)).run(args))
         .runWithoutStore(all.toArray(String[]::new));
   }
 

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
@@ -41,7 +41,7 @@ class ConsoleTest {
     stream.println(Console.styled(hostile, hostile, "bold,red"));
     console.error(Message.of(hostile));
     console.problem(new Problem.BadFile(hostile, hostile, Hint.of(hostile)));
-    try (Progress progress = Progress.plain(console, true)) {
+    try (ProgressDisplay progress = ProgressDisplay.plain(console, true)) {
       progress.onEvent(new ProgressEvent.Note(hostile));
       progress.onEvent(new ProgressEvent.Warning(hostile));
       progress.onEvent(new ProgressEvent.Phase(hostile, "build"));
@@ -64,7 +64,8 @@ class ConsoleTest {
   void aFileNameCannotWriteToTheTerminal(@TempDir Path folder) throws IOException {
     Files.writeString(folder.resolve("a\u001b]0;title\u0007\u202e-1.whl"), "");
     Path requirements = Files.writeString(folder.resolve("r.txt"), "a==1\n");
-    new Program("asaman-generate", console).run("-w", folder.toString(), requirements.toString());
+    new CommandLineRunner("asaman-generate", console)
+        .run("-w", folder.toString(), requirements.toString());
     assertThat(out.toString(UTF_8)).contains("a\\u001b]0;title\\u0007\\u202e-1.whl");
     assertThat(out.toString(UTF_8)).doesNotContainPattern("[\\x00-\\x09\\x0b-\\x1f\u202e]");
   }

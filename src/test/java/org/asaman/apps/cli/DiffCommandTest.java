@@ -62,7 +62,7 @@ final class DiffCommandTest {
             folder,
             Optional.empty(),
             (environment, out, err, args) ->
-                new Program("asaman", new Console(environment, out, err)).run(args))
+                new CommandLineRunner("asaman", new Console(environment, out, err)).run(args))
         .runWithoutStore(all);
   }
 

@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncWorld.ends;
-import static org.asaman.apps.cli.SyncWorld.pin;
+import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.pin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// The first runs of `asaman sync` for tiny packages, some of which fail.
 final class FirstSyncTest {
   @TempDir Path folder;
-  private LockWorld world;
+  private BuildLockFixture world;
 
   @BeforeEach
   void makeProject() {
-    world = new LockWorld(folder);
+    world = new BuildLockFixture(folder);
     world.file("app/asaman.toml", "[sync.\"requirements.txt\"]\nhermetic = false\n");
   }
 
@@ -233,7 +233,7 @@ final class FirstSyncTest {
     require(pin("demo", sdist, wheel));
     world.index.failing(
         "/files/" + sdist.getFileName(),
-        new FakeIndex.Fault.Other(new byte[LockWorld.bytes(sdist).length]));
+        new FakeIndex.Fault.Other(new byte[BuildLockFixture.bytes(sdist).length]));
 
     assertThat(ends(1, sync(), "hash mismatch")).doesNotContain("only-binary", "to go on");
   }
@@ -269,7 +269,7 @@ final class FirstSyncTest {
                 + ".whl",
             "orjson",
             "1.0",
-            LockWorld.UPLOADED);
+            BuildLockFixture.UPLOADED);
     require(pin("orjson", world.sdist("orjson", "1.0"), wheel));
 
     assertThat(sync().err())
@@ -298,7 +298,7 @@ final class FirstSyncTest {
     world.index.add(
         "marker",
         tool.getFileName().toString(),
-        LockWorld.bytes(tool),
+        BuildLockFixture.bytes(tool),
         Map.of("upload-time", "2024-01-01T00:00:00Z"));
     require(pin("demo", world.sdist("demo", "1.0", "marker")));
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.legacy.Legacy;
+import org.asaman.apps.cli.legacy.LegacyCommandTranslator;
 import org.asaman.apps.cli.terminal.Console;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -37,20 +37,22 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "InstallText|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|Program",
+              "InstallInstructionsFormatter|(Poetry|Pipenv)LockFileAdapter|PipOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectoryWriter|git/GitCommitHistory|CachedGitClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxSetupAdvisor|cli/legacy/\\w+|Program",
               ""),
           entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
           entry("sync/verify/\\w+", "verify"),
           entry("asaman/sync/.+|PackageInstallFilter", "sync"),
-          entry("LockUpdateOptions|UpgradeOption", "sync lock"),
+          entry("LockUpdateOptions|UpgradePackagesOption", "sync lock"),
           entry("SdistFinder", "sync build stress lock bundle"),
           entry("CanonicaliseCommand", "canonicalize"),
-          entry("ReleaseText|RepairOptions|WheelWithBuildRecord|WheelBuildService", "build"),
           entry(
-              "SourceOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner",
+              "ReleaseBuildSummaryFormatter|WheelRepairOptions|WheelWithBuildRecord|WheelBuildService",
+              "build"),
+          entry(
+              "BuildInputOptions|AuditwheelDownloader|BuildFixAdvisor|DistroPackageLookup|RequirementsFileBuildPlanner|LocalProjectBuildPlanner",
               "build stress"),
-          entry("ToolchainPlanner|TargetSystemFactory|ToolchainOption", "build stress lock"),
+          entry("ToolchainPlanner|TargetSystemFactory|CompilerPinningOptions", "build stress lock"),
           entry("RequirementsLockfileGenerator|LockfileUpdatePlan|ProblemFormatter", "lock"),
           entry(
               "InterpreterFilteredRequirements|RequirementLine|ParsedProjectFileCache|BuildPlanner|plan/packagemanager/\\w+",
@@ -59,22 +61,24 @@ class HintsTest {
               "execution/remote/\\w+|RemoteServerOptions|BuildActionRunner",
               "build stress lock serve"),
           entry(
-              "SelectionOptions|SkippedDependencyReport",
+              "GroupAndExtraOptions|SkippedDependencyReport",
               "build stress lock bundle verify generate"),
-          entry("EvidenceOptions", "build stress verify"),
-          entry("ResultFiles", "stress verify evidence diff"),
-          entry("Verifier|InstalledCheck|WheelGroup|Cause|ResultText|AcceptOptions", "verify"),
+          entry("AttestationSigningOptions", "build stress verify"),
+          entry("ReportFileWriter", "stress verify evidence diff"),
           entry(
-              "SinceOption|Baseline|DependencyFileReader|VerifyOutput|apps/report/\\w+",
+              "Verifier|VenvToPublishedWheelsComparer|WheelsWithSameFindings|Cause|ResultAndFindingFormatter|AcceptFindingsOptions",
+              "verify"),
+          entry(
+              "BaselineRevisionOption|Baseline|DependencyFileReader|VerificationReportPrinter|apps/report/\\w+",
               "verify evidence"),
-          entry("MachineCodeOption|InputCoverage", "verify evidence serve"));
+          entry("VerifyMachineCodeOption|SkippedRequirementCollector", "verify evidence serve"));
 
   private final Map<String, CommandLine> commands = new HashMap<>();
 
   HintsTest() {
     Console console = new Console(Map.of(), System.out, System.err);
-    commands.putAll(Program.asaman(console).getSubcommands());
-    commands.put("generate", Program.generate(console));
+    commands.putAll(CommandLineRunner.asaman(console).getSubcommands());
+    commands.put("generate", CommandLineRunner.generate(console));
   }
 
   private static Map.Entry<String, String> entry(String files, String readers) {
@@ -96,7 +100,8 @@ class HintsTest {
         .matcher(message)
         .results()
         .filter(found ->
-            !commands.containsKey(found.group(1)) && !Legacy.COMMANDS.containsKey(found.group(1)))
+            !commands.containsKey(found.group(1))
+                && !LegacyCommandTranslator.COMMANDS.containsKey(found.group(1)))
         .forEach(found -> faults.add("no command " + found.group(1)));
     String owners = readers;
     for (MatchResult word : WORD.matcher(message).results().toList()) {
@@ -162,7 +167,8 @@ class HintsTest {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(printed, true, UTF_8);
         assertThat(
-                new Program("asaman", new Console(Map.of(), stream, stream)).run(command, option))
+                new CommandLineRunner("asaman", new Console(Map.of(), stream, stream))
+                    .run(command, option))
             .isEqualTo(2);
         assertThat(faults(printed.toString(UTF_8).split(";", 2)[1], command)).isEmpty();
       }

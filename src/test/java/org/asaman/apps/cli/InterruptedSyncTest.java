@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncWorld.DEMO;
-import static org.asaman.apps.cli.SyncWorld.LOCK;
-import static org.asaman.apps.cli.SyncWorld.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.DEMO;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
+import static org.asaman.apps.cli.SyncedProjectFixture.ends;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ final class InterruptedSyncTest {
 
   @Test
   void finishesReplacingAnOwnWheel() throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
       world.write("uv.toml", "no-binary-package = ['tool']\n");
       finishesAfterEachStep(world, List.of(copy("uv.toml"), copy(LOCK), copy(RECORD), copy(DEMO)));
       ends(0, world.verify());
@@ -29,7 +29,7 @@ final class InterruptedSyncTest {
 
   @Test
   void finishesSwitchingToAndFromAPublishedWheel() throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
       String settings = world.read("asaman.toml");
       world.write("asaman.toml", settings.replace("\"closed\"", "\"closed\", \"demo\""));
       finishesAfterEachStep(
@@ -44,7 +44,7 @@ final class InterruptedSyncTest {
 
   @Test
   void finishesAddingBuildTags() throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
       world.write("asaman.toml", "build-tag = 'auto'\n" + world.read("asaman.toml"));
       finishesAfterEachStep(
           world,
@@ -60,7 +60,7 @@ final class InterruptedSyncTest {
 
   @Test
   void removesTemporaryFilesEvenIfNothingElseChanged() throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
       ends(0, world.sync());
       String name = ".asaman-" + UUID.randomUUID();
       for (String parent : List.of("", "wheels/")) {
@@ -77,7 +77,8 @@ final class InterruptedSyncTest {
     return "(cd ../finished; cp --parents " + files + " ../app)";
   }
 
-  private static void finishesAfterEachStep(SyncWorld world, List<String> steps) throws Exception {
+  private static void finishesAfterEachStep(SyncedProjectFixture world, List<String> steps)
+      throws Exception {
     ends(0, world.sync());
     world.shell("rm -rf ../finished; cp -r . ../finished");
     for (int count = 1; count <= steps.size(); count++) {

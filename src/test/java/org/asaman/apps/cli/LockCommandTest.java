@@ -22,11 +22,11 @@ final class LockCommandTest {
 
   @TempDir Path folder;
 
-  private LockWorld world;
+  private BuildLockFixture world;
 
   @BeforeEach
   void open() {
-    world = new LockWorld(folder);
+    world = new BuildLockFixture(folder);
     world.wheel("tool", "1.0");
     world.wheel("lib", "2.0");
   }
@@ -67,7 +67,7 @@ final class LockCommandTest {
         .contains("requires = [\"tool\"]", "dynamic-requires = [\"lib>=1\"]")
         .contains("as-of = 2024-03-01T00:00:00Z", "as-of-reason = \"upload_time\"")
         .contains("    \"lib==2.0\",\n    \"tool==1.0\",\n")
-        .contains("upload-time = " + LockWorld.UPLOADED, "size = ", "hashes = { sha256 = ");
+        .contains("upload-time = " + BuildLockFixture.UPLOADED, "size = ", "hashes = { sha256 = ");
     isFine(world.buildWithStore("another", "--locked"));
     long asked = world.index.requests().size();
     world.index.close();
@@ -130,7 +130,7 @@ final class LockCommandTest {
     world.editLock("demo-1.0.tar.gz\", size", "gone-1.0.tar.gz\", size");
 
     isFine(world.buildWithStore("another"));
-    world.editLock(LockWorld.sha256(demo), "ab".repeat(32));
+    world.editLock(BuildLockFixture.sha256(demo), "ab".repeat(32));
     Path _ = world.file("requirements.txt", "demo==1.0 --hash=sha256:" + "ab".repeat(32) + "\n");
     Result missing = world.buildWithStore("third");
     assertThat(missing.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -326,7 +326,7 @@ final class LockCommandTest {
   void everyAlgorithmOfTheRequirementsIsLocked() {
     Path demo = demo();
     world.requirements(demo);
-    String sha512 = LockWorld.sha512(demo);
+    String sha512 = BuildLockFixture.sha512(demo);
     Path _ = world.file("requirements.txt", "demo==1.0 --hash=sha512:" + sha512 + "\n");
 
     isFine(world.lock());
@@ -338,14 +338,14 @@ final class LockCommandTest {
   @Test
   void anSdistOfABundleMustHaveTheHashOfTheRequirementsWhateverItsLockSays() throws Exception {
     Path demo = demo();
-    String good = LockWorld.sha512(demo);
+    String good = BuildLockFixture.sha512(demo);
     world.requirements(demo);
     Path evil = world.sdist(new SdistBuilder("demo", "1.0").file("evil", "1"), "demo", "1.0");
     world.requirements(evil);
     isFine(world.lock());
     world.editLock(
-        "sha256 = \"" + LockWorld.sha256(evil) + "\"",
-        "sha256 = \"" + LockWorld.sha256(evil) + "\", sha512 = \"" + good + "\"");
+        "sha256 = \"" + BuildLockFixture.sha256(evil) + "\"",
+        "sha256 = \"" + BuildLockFixture.sha256(evil) + "\", sha512 = \"" + good + "\"");
     Path bundle = folder.resolve("bundle.tar");
     isFine(bundle(bundle));
     Files.delete(folder.resolve("requirements.build.toml"));
@@ -385,7 +385,8 @@ final class LockCommandTest {
     isFine(world.lock());
     String first = world.lockText();
     world.editLock(
-        LockWorld.sha256(folder.resolve("offered/tool-1.0-py3-none-any.whl")), "ab".repeat(32));
+        BuildLockFixture.sha256(folder.resolve("offered/tool-1.0-py3-none-any.whl")),
+        "ab".repeat(32));
     String edited = world.lockText();
     world.requirements(demo, world.sdist("more", "3.0", "tool"));
 

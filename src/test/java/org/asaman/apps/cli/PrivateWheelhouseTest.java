@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncWorld.ends;
-import static org.asaman.apps.cli.SyncWorld.pin;
+import static org.asaman.apps.cli.SyncedProjectFixture.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.pin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -29,7 +29,7 @@ final class PrivateWheelhouseTest {
   private static final String CLOSED = "closed-1.0-py3-none-any.whl";
 
   @TempDir Path folder;
-  private SyncWorld world;
+  private SyncedProjectFixture world;
   private final FakeIndex server = new FakeIndex();
   private final FakeIndex elsewhere = new FakeIndex();
   private final String store = server.url("/store").toString();
@@ -37,7 +37,7 @@ final class PrivateWheelhouseTest {
 
   @BeforeEach
   void moveTheWheels() throws Exception {
-    world = new SyncWorld(folder);
+    world = new SyncedProjectFixture(folder);
     world.shell("mkdir ../place; cp wheels/*.whl ../place; git rm -q wheels/*.whl*");
     world.commit();
   }
@@ -51,7 +51,7 @@ final class PrivateWheelhouseTest {
 
   private void upload(FakeIndex to, String... wheels) {
     for (String wheel : wheels) {
-      to.add("any", wheel, LockWorld.bytes(folder.resolve("place").resolve(wheel)));
+      to.add("any", wheel, BuildLockFixture.bytes(folder.resolve("place").resolve(wheel)));
     }
   }
 
@@ -177,7 +177,7 @@ final class PrivateWheelhouseTest {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
 
-    new Program("asaman", new Console(Map.of(), stream, stream))
+    new CommandLineRunner("asaman", new Console(Map.of(), stream, stream))
         .bug(new IllegalStateException(new IllegalArgumentException("at index 7: " + address)));
 
     Path report = Path.of(printed.toString(StandardCharsets.UTF_8).strip().split(" with ", 2)[1]);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.apps.cli.ReleaseWorld.Upload;
+import org.asaman.apps.cli.RepublishableReleaseFixture.Upload;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.testing.Commands;
 import org.asaman.testing.SdistBuilder;
@@ -22,11 +22,11 @@ final class QuickVerifyTest {
   private static final String PURE = "1.0-py3-none-any";
 
   @TempDir Path folder;
-  private ReleaseWorld world;
+  private RepublishableReleaseFixture world;
 
   @BeforeEach
   void open() throws IOException {
-    world = new ReleaseWorld(folder);
+    world = new RepublishableReleaseFixture(folder);
   }
 
   @AfterEach
@@ -52,7 +52,7 @@ final class QuickVerifyTest {
 
   @Test
   void aTracedWheelPassesIsNoMatchAndIsRemembered() throws IOException {
-    Path file = publish(world.sdist, world.wheel(PURE, ReleaseWorld.HONEST));
+    Path file = publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.HONEST));
     verify(0, file, "--quick");
     assertThat(field("/contents/result")).containsExactly("traced");
     assertThat(field("/tries")).containsExactly("0");
@@ -69,7 +69,7 @@ final class QuickVerifyTest {
   @ParameterizedTest
   @CsvSource({"unexplained, 0", "differs, 0", "unknown, 1", "traced, 1"})
   void exceptionsCoverAnUnexplainedWheel(String allowed, int exitCode) throws IOException {
-    Path file = publish(world.sdist, world.wheel(PURE, ReleaseWorld.MARKED));
+    Path file = publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.MARKED));
     Files.writeString(
         file.resolveSibling("pyproject.toml"),
         "[tool.asaman.verify]\nallow = [{ package = 'tool==1.0', result = '"
@@ -84,24 +84,31 @@ final class QuickVerifyTest {
   void aWheelVariantDoesNotSpoilItsSibling(String end, int exitCode, String words)
       throws IOException {
     Upload variant =
-        world.wheel(PURE, ReleaseWorld.MARKED).named("tool-1.0-py3-none-" + end + ".whl");
-    Path file = publish(world.sdist, world.wheel(PURE, ReleaseWorld.HONEST), variant);
+        world
+            .wheel(PURE, RepublishableReleaseFixture.MARKED)
+            .named("tool-1.0-py3-none-" + end + ".whl");
+    Path file =
+        publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.HONEST), variant);
     assertThat(verify(exitCode, file, "--quick").out()).contains(words, variant.name());
     assertThat(field("/outcome")).contains("traced");
   }
 
   @Test
   void readsSettingsInTomlOfVersionOnePointOne() throws IOException {
-    SdistBuilder source = new SdistBuilder("tool", "1.0").file("tool.py", ReleaseWorld.HONEST);
+    SdistBuilder source =
+        new SdistBuilder("tool", "1.0").file("tool.py", RepublishableReleaseFixture.HONEST);
     source.file(
         "pyproject.toml",
         source.files().get("pyproject.toml") + "\n[tool.other]\na = {\n b = 1,\n}\n");
-    verify(0, publish(world.sdist(source), world.wheel(PURE, ReleaseWorld.HONEST)), "--quick");
+    verify(
+        0,
+        publish(world.sdist(source), world.wheel(PURE, RepublishableReleaseFixture.HONEST)),
+        "--quick");
   }
 
   @Test
   void aFullRunAnnouncesAFindingAndBuildsOnce() throws IOException {
-    Path file = publish(world.sdist, world.wheel(PURE, ReleaseWorld.MARKED));
+    Path file = publish(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.MARKED));
     assertThat(verify(1, file).err())
         .containsSubsequence("tool 1.0 is unexplained so far", "differs tool");
     assertThat(field("/tries")).containsExactly("1");
@@ -110,8 +117,8 @@ final class QuickVerifyTest {
 
   @Test
   void allPlatformsTakesOtherWheelsAndPackagesBehindMarkers() throws IOException {
-    Upload here = world.wheel(PURE, ReleaseWorld.HONEST);
-    Upload windows = world.wheel("1.0-cp39-cp39-win_amd64", ReleaseWorld.MARKED);
+    Upload here = world.wheel(PURE, RepublishableReleaseFixture.HONEST);
+    Upload windows = world.wheel("1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.MARKED);
     List<Upload> wheels = List.of(here, windows);
     String marker = "os_name == 'nt' and python_version < '3.10'";
     for (Path file :
@@ -141,11 +148,12 @@ final class QuickVerifyTest {
 
   @Test
   void aLockedWheelThatTheIndexLacksFailsForAllPlatforms() throws IOException {
-    Upload here = world.wheel(PURE, ReleaseWorld.HONEST);
+    Upload here = world.wheel(PURE, RepublishableReleaseFixture.HONEST);
     world.publish(List.of(world.sdist, here));
     Path lock =
         world.uvLock(
-            List.of(here, world.wheel("1.0-cp39-cp39-win_amd64", ReleaseWorld.MARKED)),
+            List.of(
+                here, world.wheel("1.0-cp39-cp39-win_amd64", RepublishableReleaseFixture.MARKED)),
             "",
             "os_name != 'nt'");
     verify(0, lock, "--quick");
@@ -154,11 +162,11 @@ final class QuickVerifyTest {
 
   @Test
   void aLocalWheelMustBeThePublishedFile() throws IOException {
-    Upload wheel = world.wheel(PURE, ReleaseWorld.HONEST);
+    Upload wheel = world.wheel(PURE, RepublishableReleaseFixture.HONEST);
     Path file = Files.write(folder.resolve(wheel.name()), wheel.content());
     world.publish(List.of(world.sdist, wheel));
     verify(0, file, "--quick");
-    world.publish(List.of(world.sdist, world.wheel(PURE, ReleaseWorld.MARKED)));
+    world.publish(List.of(world.sdist, world.wheel(PURE, RepublishableReleaseFixture.MARKED)));
     assertThat(verify(1, file, "--quick").out()).contains("is not the published wheel");
   }
 
@@ -166,7 +174,8 @@ final class QuickVerifyTest {
   void anEarlierRebuildExplainsARenamedModule() throws IOException {
     Path file =
         publish(
-            world.sdist(new SdistBuilder("tool", "1.0")), world.wheel(PURE, ReleaseWorld.HONEST));
+            world.sdist(new SdistBuilder("tool", "1.0")),
+            world.wheel(PURE, RepublishableReleaseFixture.HONEST));
     verify(1, file, "--quick");
     verify(0, file);
     verify(0, file, "--quick");
@@ -193,7 +202,8 @@ final class QuickVerifyTest {
         secret.toString(),
         "--evidence",
         evidence.toString());
-    try (ReleaseWorld other = new ReleaseWorld(Files.createDirectory(folder.resolve("other")))) {
+    try (RepublishableReleaseFixture other =
+        new RepublishableReleaseFixture(Files.createDirectory(folder.resolve("other")))) {
       other.publish(files);
       Path file = other.requirements("tool==1.0", files);
       Files.writeString(

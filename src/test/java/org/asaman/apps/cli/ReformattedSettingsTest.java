@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncWorld.LOCK;
-import static org.asaman.apps.cli.SyncWorld.VERIFIED;
-import static org.asaman.apps.cli.SyncWorld.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
+import static org.asaman.apps.cli.SyncedProjectFixture.ends;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ final class ReformattedSettingsTest {
 
   @Test
   void onlyAnOrderWithMeaningOutdatesTheLock() throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
       String table = world.read("asaman.toml");
       world.write("asaman.toml", table + SETTINGS);
       world.write("uv.toml", UV);
@@ -89,7 +89,7 @@ final class ReformattedSettingsTest {
 
   @Test
   void acceptsAndKeepsAByteOrderMarkAndCrlf() throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
       world.write("pyproject.toml", "[project]\nname = 'app'\nversion = '1'\n");
       world.write("uv.toml", "pip = {\n  custom-compile-command = \"\\e\\x41\",\n}\n");
       world.commit();
@@ -106,7 +106,7 @@ final class ReformattedSettingsTest {
     }
   }
 
-  private static void assertNothingChanges(SyncWorld world) throws Exception {
+  private static void assertNothingChanges(SyncedProjectFixture world) throws Exception {
     world.commit();
     ends(0, world.sync("--locked"), "3 kept");
     ends(0, world.sync(), "3 kept");

@@ -224,7 +224,8 @@ final class StressCommandTest {
 
     assertThat(run("build", project.toString(), "--release").exitCode()).isZero();
     for (String file : List.of("dist/demo-1.0.tar.gz", "dist/demo-1.0-py3-none-any.whl")) {
-      assertThat(stressed.out()).contains(LockWorld.sha256(project.resolve(file)).substring(0, 12));
+      assertThat(stressed.out())
+          .contains(BuildLockFixture.sha256(project.resolve(file)).substring(0, 12));
     }
   }
 
@@ -258,6 +259,6 @@ final class StressCommandTest {
         folder,
         index,
         (environment, out, err, all) ->
-            new Program("asaman", new Console(environment, out, err)).run(all));
+            new CommandLineRunner("asaman", new Console(environment, out, err)).run(all));
   }
 }

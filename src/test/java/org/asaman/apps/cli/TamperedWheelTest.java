@@ -21,16 +21,16 @@ import tools.jackson.databind.JsonNode;
 
 /// Wheels that somebody changed after they were built, as files and as what the index hosts.
 final class TamperedWheelTest {
-  private static final String INFO = HostedWorld.INFO;
+  private static final String INFO = PublishedWheelFixture.INFO;
 
   @TempDir static Path folder;
 
   /// One for all tests: what is built of the sdist is the same for each.
-  private static HostedWorld world;
+  private static PublishedWheelFixture world;
 
   @BeforeAll
   static void open() {
-    world = new HostedWorld(folder);
+    world = new PublishedWheelFixture(folder);
   }
 
   @AfterAll
@@ -42,7 +42,11 @@ final class TamperedWheelTest {
   ///
   /// @param forged whether RECORD is made to fit
   record Tampering(
-      String name, HostedWorld.Change change, boolean forged, String member, String concern) {
+      String name,
+      PublishedWheelFixture.Change change,
+      boolean forged,
+      String member,
+      String concern) {
     /// A text that only describes the package changes nothing that is installed.
     boolean isHarmless() {
       return concern.equals("metadata");
@@ -138,15 +142,15 @@ final class TamperedWheelTest {
             "other-code"),
         new Tampering(
             "changed bytecode",
-            files -> put(files, HostedWorld.BYTECODE, "\0"),
+            files -> put(files, PublishedWheelFixture.BYTECODE, "\0"),
             true,
-            HostedWorld.BYTECODE,
+            PublishedWheelFixture.BYTECODE,
             "other-code"),
         new Tampering(
             "a swapped .so",
-            files -> put(files, HostedWorld.NATIVE, "\u007fELF as nobody compiled it\n"),
+            files -> put(files, PublishedWheelFixture.NATIVE, "\u007fELF as nobody compiled it\n"),
             true,
-            HostedWorld.NATIVE,
+            PublishedWheelFixture.NATIVE,
             "machine-code"),
         new Tampering(
             "another entry point",
@@ -256,14 +260,15 @@ final class TamperedWheelTest {
 
   @Test
   void theSameBytesUnderAnotherNameAreAnotherWheel(@TempDir Path another) throws IOException {
-    try (HostedWorld own = new HostedWorld(another)) {
+    try (PublishedWheelFixture own = new PublishedWheelFixture(another)) {
       String name = "tool-1.0-py2-none-any.whl";
       own.index.add("tool", name, own.honest());
       Path file = Files.write(another.resolve(name), own.honest());
       Result result = own.verify(file.toString());
       assertThat(result.exitCode()).isZero();
       assertThat(own.result().path("result").asString()).isEqualTo("repacked");
-      assertThat(result.out()).contains("the rebuilt wheel is called " + HostedWorld.WHEEL);
+      assertThat(result.out())
+          .contains("the rebuilt wheel is called " + PublishedWheelFixture.WHEEL);
     }
   }
 
@@ -297,7 +302,9 @@ final class TamperedWheelTest {
     Result result = world.verify(world.file(hiding).toString());
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(causes(world.result())).containsExactly("unreadable");
-    assertThat(result.out()).contains(HostedWorld.WHEEL).doesNotContain(folder + "/store");
+    assertThat(result.out())
+        .contains(PublishedWheelFixture.WHEEL)
+        .doesNotContain(folder + "/store");
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.proof.model.Cause;
+import org.asaman.proof.model.MismatchOrFailureCause;
 import org.asaman.testing.Commands.Result;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -26,11 +26,11 @@ import tools.jackson.databind.JsonNode;
 final class VerifyCommandTest {
   @TempDir Path folder;
 
-  private HostedWorld world;
+  private PublishedWheelFixture world;
 
   @BeforeEach
   void open() {
-    world = new HostedWorld(folder);
+    world = new PublishedWheelFixture(folder);
   }
 
   @AfterEach
@@ -62,7 +62,7 @@ final class VerifyCommandTest {
     assertThat(wheel.path("tries").asInt()).isEqualTo(1);
     assertThat(result.out()).contains("1 of 1 wheel matches its source distribution");
 
-    Path recipe = folder.resolve("recipes").resolve(HostedWorld.WHEEL + ".recipe.json");
+    Path recipe = folder.resolve("recipes").resolve(PublishedWheelFixture.WHEEL + ".recipe.json");
     assertThat(recipe).content().contains("\"asaman/recipe/1\"").doesNotContain(folder.toString());
     Result again = world.verify(recipe.toString());
     assertThat(again.exitCode()).as(again.err()).isZero();
@@ -79,12 +79,14 @@ final class VerifyCommandTest {
     assertThat(world.result().path("times-copied").asBoolean()).isTrue();
     assertThat(result.out()).contains("source distribution, except for timestamps");
     assertThat(world.result().path("causes").path(0).asString()).isEqualTo("clock");
-    assertThat(folder.resolve("result.json")).content().contains(Cause.CLOCK.sentence());
+    assertThat(folder.resolve("result.json"))
+        .content()
+        .contains(MismatchOrFailureCause.CLOCK.sentence());
   }
 
   @Test
   void thePublisherThatTheIndexStatesIsTold() {
-    publish(HostedWorld.WHEEL, "2025-01-02", "someone/tool");
+    publish(PublishedWheelFixture.WHEEL, "2025-01-02", "someone/tool");
     Result result = world.verify("tool==1.0");
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out())
@@ -95,7 +97,7 @@ final class VerifyCommandTest {
   @Test
   void anotherPublisherThanBeforeIsTold() {
     publish("tool-0.9-py3-none-any.whl", "2025-01-01", "someone/tool");
-    publish(HostedWorld.WHEEL, "2025-01-02", "else/tool");
+    publish(PublishedWheelFixture.WHEEL, "2025-01-02", "else/tool");
     Result result = world.verify("tool==1.0");
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out())
@@ -107,7 +109,7 @@ final class VerifyCommandTest {
   @Test
   void aPublisherThatDisappearedIsTold() {
     publish("tool-0.9-py3-none-any.whl", "2025-01-01", "someone/tool");
-    publish(HostedWorld.WHEEL, "2025-01-02", "");
+    publish(PublishedWheelFixture.WHEEL, "2025-01-02", "");
     assertThat(world.verify("tool==1.0").out())
         .contains("tool 1.0 was published by nobody that the index names, the release before by");
   }
@@ -117,7 +119,7 @@ final class VerifyCommandTest {
   void anIndexThatStatesTwoHashesIsNoReasonToBelieveBuilders() throws IOException {
     String good = FakeIndex.sha256(world.honest());
     Map<String, String> two = Map.of("sha256", good, "sha512", "0".repeat(128));
-    world.index.add("tool", HostedWorld.WHEEL, world.honest(), Map.of("hashes", two));
+    world.index.add("tool", PublishedWheelFixture.WHEEL, world.honest(), Map.of("hashes", two));
     Files.writeString(
         folder.resolve("pyproject.toml"),
         """
@@ -141,7 +143,7 @@ final class VerifyCommandTest {
   void aHashOfAnotherFileThanTheLockSaysIsRefused() throws IOException {
     world.hosting(world.honest());
     String hash = FakeIndex.sha256(world.honest());
-    assertThat(verifyLocked(HostedWorld.WHEEL, hash).exitCode()).isZero();
+    assertThat(verifyLocked(PublishedWheelFixture.WHEEL, hash).exitCode()).isZero();
     Result refused = verifyLocked("tool-1.0-py2-none-any.whl", hash);
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.out()).contains("which the index has for no tool-1.0-py2-none-any.whl");
@@ -204,7 +206,7 @@ final class VerifyCommandTest {
   void aWheelThatIsNotWhatTheIndexPromisesIsNotCompared() {
     world.hosting(world.honest());
     world.index.failing(
-        "/files/" + HostedWorld.WHEEL, new FakeIndex.Fault.Other(later(world.honest())));
+        "/files/" + PublishedWheelFixture.WHEEL, new FakeIndex.Fault.Other(later(world.honest())));
     Result result = world.verify("tool==1.0");
     assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(world.result().path("causes").path(0).asString()).isEqualTo("unreadable");
@@ -243,7 +245,7 @@ final class VerifyCommandTest {
   void aRecipeForAnInterpreterThatIsNotHereNamesIt() throws IOException {
     world.hosting(world.honest());
     assertThat(world.verify("tool==1.0").exitCode()).isZero();
-    Path recipe = folder.resolve("recipes").resolve(HostedWorld.WHEEL + ".recipe.json");
+    Path recipe = folder.resolve("recipes").resolve(PublishedWheelFixture.WHEEL + ".recipe.json");
     String text =
         Files.readString(recipe).replaceFirst("\"python\" : \"[^\"]*\"", "\"python\" : \"3.4.1\"");
     Files.writeString(recipe, text);
@@ -296,11 +298,11 @@ final class VerifyCommandTest {
   void aLockedWheelThatTheIndexDoesNotHaveIsNoMatch() throws IOException {
     world.hosting(world.honest());
     String honest = FakeIndex.sha256(world.honest());
-    Result fine = verifyLocked(HostedWorld.WHEEL, honest);
+    Result fine = verifyLocked(PublishedWheelFixture.WHEEL, honest);
     assertThat(fine.exitCode()).as(fine.out() + fine.err()).isZero();
 
     String other = "0".repeat(64);
-    Result refused = verifyLocked(HostedWorld.WHEEL, other);
+    Result refused = verifyLocked(PublishedWheelFixture.WHEEL, other);
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.out()).contains(other);
     assertThat(world.result().path("result").asString()).isEqualTo("differs");
@@ -309,7 +311,8 @@ final class VerifyCommandTest {
         Files.writeString(
             folder.resolve("asaman.toml"),
             "[verify]\nallow = [{ package = \"tool==1.0\", result = \"differs\", reason = \"a fork\" }]\n");
-    assertThat(verifyLocked(HostedWorld.WHEEL, other).exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(verifyLocked(PublishedWheelFixture.WHEEL, other).exitCode())
+        .isEqualTo(ExitCode.FAILED);
   }
 
   @Test

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class VerifyCoverageTest {
   @TempDir Path folder;
-  private HostedWorld world;
+  private PublishedWheelFixture world;
 
   @BeforeEach
   void open() {
-    world = new HostedWorld(folder);
+    world = new PublishedWheelFixture(folder);
   }
 
   @AfterEach

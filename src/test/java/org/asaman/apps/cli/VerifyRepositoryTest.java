@@ -1,7 +1,7 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.RepositoryWorld.URL;
-import static org.asaman.apps.cli.RepositoryWorld.project;
+import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.URL;
+import static org.asaman.apps.cli.IndexAndGitRepositoryFixture.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -25,12 +25,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 final class VerifyRepositoryTest {
   @TempDir Path folder;
-  private RepositoryWorld world;
+  private IndexAndGitRepositoryFixture world;
   private final SdistBuilder release = project("1.0", URL);
 
   @BeforeEach
   void open() throws IOException {
-    world = new RepositoryWorld(folder);
+    world = new IndexAndGitRepositoryFixture(folder);
   }
 
   @AfterEach
@@ -59,7 +59,7 @@ final class VerifyRepositoryTest {
   @Test
   void everyFormatShowsTheLineAndOnlyItsOwnExceptionAcceptsIt() throws Exception {
     world.commit(URL, release, "v1.0");
-    world.publish(release.file("tool.py", ReleaseWorld.MARKED));
+    world.publish(release.file("tool.py", RepublishableReleaseFixture.MARKED));
     world.settings(
         "allow = [{ package = 'tool==1.0', result = 'differs', reason = 'x' }, { package = 'tool==1.0', result = 'repository-unknown', reason = 'x' }]");
     for (String format : List.of("markdown", "sarif", "json")) {
@@ -103,19 +103,22 @@ final class VerifyRepositoryTest {
   void aWheelWithoutAnSdistIsComparedWithTheCommit(String depth) throws Exception {
     world.commit(URL, release, "v1.0");
     world.settings("repositories.Tool = 'hosts/code.test/team/tool'");
-    world.releases.publish(List.of(world.releases.wheel("1.0-py3-none-any", ReleaseWorld.HONEST)));
+    world.releases.publish(
+        List.of(world.releases.wheel("1.0-py3-none-any", RepublishableReleaseFixture.HONEST)));
     assertThat(world.verify(0, depth, "--repository"))
         .contains("the commit explains the wheel", "named by the settings");
     world.verify(1, depth);
     world.verify(1, depth, "--repository", "--require", "match");
-    world.releases.publish(List.of(world.releases.wheel("1.0-py3-none-any", ReleaseWorld.MARKED)));
+    world.releases.publish(
+        List.of(world.releases.wheel("1.0-py3-none-any", RepublishableReleaseFixture.MARKED)));
     assertThat(world.verify(1, depth, "--repository")).contains("repository-differs", "print(");
   }
 
   @Test
   void aWheelWithABuildRecordIsComparedByItsSdist() throws Exception {
     world.commit(URL, release, "v1.0");
-    ReleaseWorld.Upload sdist = world.releases.sdist(release.backend("print('more')"));
+    RepublishableReleaseFixture.Upload sdist =
+        world.releases.sdist(release.backend("print('more')"));
     world.releases.publish(List.of(sdist));
     Path wheels = folder.resolve("wheels");
     assertThat(
@@ -225,7 +228,7 @@ final class VerifyRepositoryTest {
             world.releases.sdist(release),
             world.releases.wheel(
                 "1.0-py3-none-any",
-                Map.of("tool.py", ReleaseWorld.HONEST, "data.json", "marker\n"))));
+                Map.of("tool.py", RepublishableReleaseFixture.HONEST, "data.json", "marker\n"))));
     assertThat(check(1)).contains("repository-differs", "tests/table.json");
   }
 }

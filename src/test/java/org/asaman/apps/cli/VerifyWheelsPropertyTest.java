@@ -1,8 +1,8 @@
 package org.asaman.apps.cli;
 
-import static org.asaman.apps.cli.SyncWorld.LOCK;
-import static org.asaman.apps.cli.SyncWorld.VERIFIED;
-import static org.asaman.apps.cli.SyncWorld.ends;
+import static org.asaman.apps.cli.SyncedProjectFixture.LOCK;
+import static org.asaman.apps.cli.SyncedProjectFixture.VERIFIED;
+import static org.asaman.apps.cli.SyncedProjectFixture.ends;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -54,7 +54,7 @@ final class VerifyWheelsPropertyTest {
   @CsvSource({"true, false", "false, false", "false, true"})
   void verifyFailsOrInstallersGetTheHonestFiles(boolean inGit, boolean autoBuildTag)
       throws Exception {
-    try (SyncWorld world = new SyncWorld(folder, autoBuildTag)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder, autoBuildTag)) {
       String wheel = world.demoWheel(".");
       List<String> changes = prepare(world, inGit);
       Set<Boolean> verdicts = new HashSet<>();
@@ -82,7 +82,7 @@ final class VerifyWheelsPropertyTest {
   /// `test_hermetic_fields.py` does the same for the fields that only hermetic locks have.
   @Test
   void aChangedFieldOfTheLockFailsOrIsFreeAndGivesTheHonestWheels() throws Exception {
-    try (SyncWorld world = new SyncWorld(folder)) {
+    try (SyncedProjectFixture world = new SyncedProjectFixture(folder)) {
       world.write("uv.toml", "exclude-newer = '2025-01-01'\n");
       ends(0, world.sync());
       ends(0, world.verify());
@@ -102,7 +102,8 @@ final class VerifyWheelsPropertyTest {
 
   /// pip installs the honest files, and no verified file permits another that a wheelhouse could
   /// serve.
-  private static boolean installsOnlyHonestFiles(SyncWorld world, boolean inGit) throws Exception {
+  private static boolean installsOnlyHonestFiles(SyncedProjectFixture world, boolean inGit)
+      throws Exception {
     return world.tries(
         INSTALL.formatted("got", inGit ? "wheels" : "../honest-wheels")
             + "; diff -r ../honest ../got; "
@@ -110,7 +111,7 @@ final class VerifyWheelsPropertyTest {
   }
 
   /// Makes the honest project, and beside it the generated files of three dishonest ones.
-  private static List<String> prepare(SyncWorld world, boolean inGit) throws Exception {
+  private static List<String> prepare(SyncedProjectFixture world, boolean inGit) throws Exception {
     world.write("uv.toml", "no-binary-package = ['tool']\n");
     ends(0, world.sync());
     ends(0, world.generate("--format", "pylock"));
@@ -133,10 +134,10 @@ final class VerifyWheelsPropertyTest {
     return changes;
   }
 
-  private static List<String> changes(SyncWorld world) throws IOException {
-    String honest = LockWorld.sha256(world.app.resolve(world.demoWheel(".")));
+  private static List<String> changes(SyncedProjectFixture world) throws IOException {
+    String honest = BuildLockFixture.sha256(world.app.resolve(world.demoWheel(".")));
     String markedWheel = "../marked/" + world.demoWheel("../marked");
-    String marked = LockWorld.sha256(world.app.resolve(markedWheel));
+    String marked = BuildLockFixture.sha256(world.app.resolve(markedWheel));
     String permit = "; sed -i 's/" + honest + "/& --hash=sha256:" + marked + "/' " + VERIFIED;
     String replaceHash =
         "sed -i s/" + honest + "/$(sha256sum ../$FROM/wheels/demo*.whl | cut -c-64)/ ";

@@ -12,7 +12,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import org.asaman.formats.digest.Digest;
-import org.asaman.fuzz.Oracle;
+import org.asaman.fuzz.PythonReferenceParserClient;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Fuzz targets for the tar and ZIP readers. For each archive that asaman accepts, they check that
@@ -50,7 +50,7 @@ public final class ArchiveFuzzTarget {
         throw new AssertionError("a path that leads outside: " + path);
       }
     }
-    var pythonMembers = Oracle.ask("archive", file.toString());
+    var pythonMembers = PythonReferenceParserClient.ask("archive", file.toString());
     if (!JsonMapper.shared().valueToTree(members).equals(pythonMembers)) {
       throw new AssertionError("Python reads " + pythonMembers + ", asaman " + members);
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.fuzz.Oracle;
+import org.asaman.fuzz.PythonReferenceParserClient;
 import org.asaman.testing.Requirements;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,7 +31,7 @@ public final class RequirementsParserFuzzTarget {
         .setAll(JsonMapper.shared().<ObjectNode>valueToTree(Requirements.LINUX))
         .put("extra", "");
     JsonNode actual = COMPARISON.evaluate(query);
-    JsonNode expected = Oracle.ask("packaging", query);
+    JsonNode expected = PythonReferenceParserClient.ask("packaging", query);
     if (!PypaPackagingComparison.matchesPackaging(query, expected, actual)) {
       throw new AssertionError(query + ": packaging says " + expected + ", asaman " + actual);
     }
@@ -44,7 +44,8 @@ public final class RequirementsParserFuzzTarget {
     JsonNode actual =
         new RequirementsToJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
     JsonNode expected =
-        Oracle.ask("pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));
+        PythonReferenceParserClient.ask(
+            "pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));
     if (!expected.has("ok")
         || !RequirementsToJsonConverter.moveConstraintsLast(expected.get("ok")).equals(actual)) {
       throw new AssertionError("pip reads " + expected + ", asaman " + actual);

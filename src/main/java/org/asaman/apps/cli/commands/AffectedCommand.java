@@ -9,13 +9,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.problem.Message;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.proof.evidence.BuildTools;
+import org.asaman.proof.evidence.WheelBuildToolInventory;
 import org.asaman.sync.describe.BuildInventory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -58,14 +58,15 @@ public final class AffectedCommand extends ProgramCommand {
         "there is neither a folder wheels nor evidence here",
         Hint.of("name a folder"));
     BuildInventory inventory =
-        BuildInventory.read(places, console.environment(), event -> Progress.print(event, console));
-    List<BuildTools> builds = inventory.all();
+        BuildInventory.read(
+            places, console.environment(), event -> ProgressDisplay.print(event, console));
+    List<WheelBuildToolInventory> builds = inventory.all();
     throwUsageIf(
         builds.isEmpty() && inventory.outdated().isEmpty(),
         "there is neither a build record nor a signed result",
         Hint.of("name the folder of your wheels or of signed results"));
     SortedSet<String> lines = new TreeSet<>();
-    for (BuildTools build : builds) {
+    for (WheelBuildToolInventory build : builds) {
       String wheel = build.wheel() + "  sha256:" + build.sha256();
       String verb = build.isPublished() ? "  rebuilt with " : "  built with ";
       build.declaring(wanted).forEach(part -> lines.add(wheel + "  declares " + part));
@@ -79,7 +80,7 @@ public final class AffectedCommand extends ProgramCommand {
     String unknown =
         builds.stream()
             .filter(build -> !known.contains(build.sha256()))
-            .map(BuildTools::wheel)
+            .map(WheelBuildToolInventory::wheel)
             .distinct()
             .collect(Collectors.joining(", "));
     if (lines.isEmpty() && inventory.outdated().isEmpty()) {

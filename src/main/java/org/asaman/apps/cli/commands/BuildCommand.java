@@ -5,13 +5,13 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.apps.cli.terminal.BuildReport;
+import org.asaman.apps.cli.terminal.BuildResultPrinter;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.Help;
-import org.asaman.apps.cli.terminal.InstallText;
-import org.asaman.apps.cli.terminal.ReleaseText;
-import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.cli.terminal.VerdictReport;
+import org.asaman.apps.cli.terminal.InstallInstructionsFormatter;
+import org.asaman.apps.cli.terminal.ReleaseBuildSummaryFormatter;
+import org.asaman.apps.cli.terminal.ReportFileWriter;
+import org.asaman.apps.cli.terminal.ReproducibilityReportPrinter;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -20,11 +20,11 @@ import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.Hint;
-import org.asaman.proof.evidence.Author;
-import org.asaman.proof.evidence.EvidenceFolder;
-import org.asaman.proof.stress.Stress;
-import org.asaman.proof.stress.Variation;
-import org.asaman.proof.stress.Verdict;
+import org.asaman.proof.evidence.AttestationAuthor;
+import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.stress.BuildConditionVariation;
+import org.asaman.proof.stress.ReproducibilityCheckRunner;
+import org.asaman.proof.stress.WheelReproducibilityResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
       "asaman build . --release      the same for an upload, into dist/"
     })
 public final class BuildCommand extends ProgramCommand {
-  @Mixin SourceOptions what = new SourceOptions();
+  @Mixin BuildInputOptions what = new BuildInputOptions();
 
   @Option(
       names = {"-o", "--output"},
@@ -75,23 +75,23 @@ public final class BuildCommand extends ProgramCommand {
 
   @Option(
       names = "--keep-sources",
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description = "Copy the source distributions beside the wheels.")
   boolean keepSources;
 
   @Option(
       names = "--raw",
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description = "Keep each wheel exactly as the build backend wrote it.")
   boolean raw;
 
-  @Mixin EvidenceOptions evidence = new EvidenceOptions();
+  @Mixin AttestationSigningOptions evidence = new AttestationSigningOptions();
 
-  @Mixin RepairOptions repair = new RepairOptions();
+  @Mixin WheelRepairOptions repair = new WheelRepairOptions();
 
-  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
 
-  @Mixin RemoteOptions remote = new RemoteOptions();
+  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
 
   @Override
   public List<String> defaults() {
@@ -100,7 +100,7 @@ public final class BuildCommand extends ProgramCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    ResultFiles files = new ResultFiles();
+    ReportFileWriter files = new ReportFileWriter();
     files.json = json;
     files.prepare(console);
     what.resolve(release);
@@ -120,33 +120,35 @@ public final class BuildCommand extends ProgramCommand {
         "--check and --sign cannot be combined",
         Hint.of("run asaman stress --sign"));
     if (check) {
-      Stress twice = new Stress(Variation.DECIDING, /* naked= */ false, CachePolicy.USE);
-      List<Verdict> verdicts =
+      ReproducibilityCheckRunner twice =
+          new ReproducibilityCheckRunner(
+              BuildConditionVariation.DECIDING, /* naked= */ false, CachePolicy.USE);
+      List<WheelReproducibilityResult> verdicts =
           engine(common, (service, progress) -> twice.run(service, request, true, progress));
 
-      return new VerdictReport(console, common.quiet, files, List.of()).of(verdicts);
+      return new ReproducibilityReportPrinter(console, common.quiet, files, List.of()).of(verdicts);
     }
     BuildResult result = engine(common, (service, progress) -> service.run(request, progress));
-    key.ifPresent(_ -> sign(result, EvidenceOptions.author(key)));
-    int exitCode = new BuildReport(console, common.quiet, json).of(result);
+    key.ifPresent(_ -> sign(result, AttestationSigningOptions.author(key)));
+    int exitCode = new BuildResultPrinter(console, common.quiet, json).of(result);
     if (exitCode == ExitCode.OK && !common.quiet && !result.outcomes().isEmpty()) {
       console.line("");
       (release
               ? howToUpload(result)
-              : new InstallText(result, request, console.environment()).lines())
+              : new InstallInstructionsFormatter(result, request, console.environment()).lines())
           .forEach(console::line);
     }
     return exitCode;
   }
 
   /// Beside each wheel, unless there is a folder for it.
-  private void sign(BuildResult result, Author author) {
+  private void sign(BuildResult result, AttestationAuthor author) {
     for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(result.outcomes())) {
       BuildRecord record = record(wheel);
       if (evidence.folder.isPresent()) {
-        new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());
+        new AttestationFolder(evidence.folder(), author).add(record, wheel.file());
       } else {
-        EvidenceFolder.beside(amongRecords(wheel), record, author);
+        AttestationFolder.beside(amongRecords(wheel), record, author);
       }
     }
     if (!common.quiet) {
@@ -186,7 +188,7 @@ public final class BuildCommand extends ProgramCommand {
   }
 
   private List<String> howToUpload(BuildResult result) {
-    return ReleaseText.of(
+    return ReleaseBuildSummaryFormatter.of(
         output(),
         result.outcomes().stream()
             .map(PackageBuildOutcome.Wheel.class::cast)

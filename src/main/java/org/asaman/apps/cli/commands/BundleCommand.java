@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             + " BUNDLE.",
     exitCodeList = {"0:the bundle is written", "1:something could not be fetched"})
 public final class BundleCommand extends ProgramCommand {
-  @Mixin OneRequirement requirement = new OneRequirement();
+  @Mixin SingleRequirementsFileOption requirement = new SingleRequirementsFileOption();
 
   @Option(
       names = {"-o", "--output"},
@@ -42,11 +42,11 @@ public final class BundleCommand extends ProgramCommand {
               + " wheels only of those that are not built.")
   BuildDepsInstallMode buildDeps = BuildDepsInstallMode.BINARY;
 
-  @Mixin PackageOptions packages = new PackageOptions();
+  @Mixin PackageSelectionOptions packages = new PackageSelectionOptions();
 
-  @Mixin ToolchainOption toolchain = new ToolchainOption();
+  @Mixin CompilerPinningOptions toolchain = new CompilerPinningOptions();
 
-  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
 
   @Override
   public Optional<Path> project() {
@@ -55,7 +55,7 @@ public final class BundleCommand extends ProgramCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    SourceOptions what = new SourceOptions();
+    BuildInputOptions what = new BuildInputOptions();
     what.toolchain = toolchain;
     what.packages = packages;
     what.requirements = List.of(requirement.file());

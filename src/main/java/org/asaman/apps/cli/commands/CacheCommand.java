@@ -92,8 +92,8 @@ public final class CacheCommand extends ProgramCommand {
         "--unused " + unused.orElse(0) + " is not a number of days",
         Hint.of("use 0 or more"));
     Path root =
-        folder.orElseGet(
-            () -> CommonOptions.usualStore(console.environment(), OperatingSystem.current()));
+        folder.orElseGet(() ->
+            CommonCommandOptions.usualStore(console.environment(), OperatingSystem.current()));
     if (!Files.exists(root)) {
       console.line(root + " is not there yet");
       return ExitCode.OK;

@@ -62,7 +62,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
   @Option(
       names = {"--source-date-epoch", "--sde"},
       paramLabel = "TIME",
-      converter = EpochConverter.class,
+      converter = SourceDateEpochConverter.class,
       description =
           "Set the time of all files: seconds, or an ISO date (default: $SOURCE_DATE_EPOCH or "
               + BuildSettings.DEFAULT_EPOCH

@@ -6,17 +6,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.ProgramVersion;
-import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.report.ReportJson;
+import org.asaman.apps.cli.terminal.ReportFileWriter;
+import org.asaman.apps.report.JsonReportFormatter;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.proof.compare.Comparer;
-import org.asaman.proof.compare.Comparison;
-import org.asaman.proof.compare.InputDifference;
-import org.asaman.proof.compare.Likeness;
-import org.asaman.proof.compare.RecordInputs;
-import org.asaman.proof.model.Difference;
+import org.asaman.proof.compare.ArchiveComparer;
+import org.asaman.proof.compare.ArchiveComparisonResult;
+import org.asaman.proof.compare.ArchiveSimilarityLevel;
+import org.asaman.proof.compare.BuildInputDifference;
+import org.asaman.proof.compare.BuildRecordInputComparer;
+import org.asaman.proof.model.ArchiveDifference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -39,40 +39,42 @@ public final class DiffCommand extends ProgramCommand {
   @Parameters(index = "1", paramLabel = "B", description = "The one to compare it with.")
   Path right = Path.of("");
 
-  @Mixin ResultFiles files = new ResultFiles();
+  @Mixin ReportFileWriter files = new ReportFileWriter();
 
   @Override
   public Integer call() {
     files.prepare(console);
-    Comparison comparison = Comparer.ofFunctions().compare(left, right);
-    List<InputDifference> inputs = inputs();
+    ArchiveComparisonResult comparison = ArchiveComparer.ofFunctions().compare(left, right);
+    List<BuildInputDifference> inputs = inputs();
     print(comparison, inputs);
-    files.write(console, ReportJson.comparison(ProgramVersion.text(), comparison, inputs));
-    return comparison.grade() == Likeness.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
+    files.write(console, JsonReportFormatter.comparison(AsamanVersion.text(), comparison, inputs));
+    return comparison.grade() == ArchiveSimilarityLevel.IDENTICAL ? ExitCode.OK : ExitCode.FAILED;
   }
 
   /// What the records say, where there are two.
-  private List<InputDifference> inputs() {
+  private List<BuildInputDifference> inputs() {
     Path leftRecord = Path.of(left + BuildRecord.SUFFIX);
     Path rightRecord = Path.of(right + BuildRecord.SUFFIX);
     return Files.isRegularFile(leftRecord) && Files.isRegularFile(rightRecord)
-        ? RecordInputs.between(BuildRecord.read(leftRecord), BuildRecord.read(rightRecord))
+        ? BuildRecordInputComparer.between(
+            BuildRecord.read(leftRecord), BuildRecord.read(rightRecord))
         : List.of();
   }
 
   /// The grade, differing inputs, then what differs by member.
-  private void print(Comparison comparison, List<InputDifference> inputs) {
+  private void print(ArchiveComparisonResult comparison, List<BuildInputDifference> inputs) {
     // In the results of verify, `equivalent` is about machine code.
-    Object grade = comparison.grade() == Likeness.EQUIVALENT ? "same files" : comparison.grade();
+    Object grade =
+        comparison.grade() == ArchiveSimilarityLevel.EQUIVALENT ? "same files" : comparison.grade();
     console.line(grade + ": " + comparison.left() + " and " + comparison.right());
     if (!inputs.isEmpty()) {
       heading("inputs");
-      for (InputDifference input : inputs) {
+      for (BuildInputDifference input : inputs) {
         console.line("  " + input.input() + " " + input.what());
         sides(input.left(), input.right());
       }
     }
-    Map<String, List<Difference>> members = new LinkedHashMap<>();
+    Map<String, List<ArchiveDifference>> members = new LinkedHashMap<>();
     comparison.differences().stream()
         .limit(MOST_PLACES)
         .forEach(difference ->
@@ -93,9 +95,9 @@ public final class DiffCommand extends ProgramCommand {
     console.line("", text, "bold");
   }
 
-  private void print(Difference difference) {
+  private void print(ArchiveDifference difference) {
     console.line("  " + difference.kind() + " " + difference.place());
-    boolean isArchive = difference.kind() == Difference.Kind.ARCHIVE;
+    boolean isArchive = difference.kind() == ArchiveDifference.Kind.ARCHIVE;
     // A line that itself says what one side has.
     boolean said =
         difference.lines().stream().anyMatch(line -> isArchive || line.matches("[-+].*"));

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.apps.cli.terminal.ProgramVersion;
-import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.apps.report.Report;
-import org.asaman.apps.report.VerifyJson;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.apps.report.VerificationJsonFormatter;
+import org.asaman.apps.report.VerificationReport;
 import org.asaman.engine.host.cache.DiskCacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
@@ -27,15 +27,15 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.proof.evidence.EvidenceArchive;
-import org.asaman.proof.evidence.Part;
-import org.asaman.proof.evidence.ShippedWheel;
-import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.policy.Verification;
-import org.asaman.proof.recipe.InputsUsed;
-import org.asaman.proof.recipe.Rebuilt;
-import org.asaman.proof.recipe.Recipe;
-import org.asaman.proof.verify.SignedResults;
+import org.asaman.proof.evidence.AuditEvidenceArchiveWriter;
+import org.asaman.proof.evidence.SbomPythonPackage;
+import org.asaman.proof.evidence.SbomWheelWithBuildInputs;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.policy.VerificationRunResult;
+import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.recipe.RebuiltWheelInfo;
+import org.asaman.proof.recipe.UsedRebuildInputs;
+import org.asaman.proof.verify.VerificationAttestationWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,22 +78,25 @@ public final class EvidenceCommand extends VerifyCommand {
   @Override
   void finish(
       WheelBuildService service,
-      Progress progress,
-      Verification verification,
-      SignedResults results,
+      ProgressDisplay progress,
+      VerificationRunResult verification,
+      VerificationAttestationWriter results,
       Optional<SigningKey> key)
       throws InterruptedException {
     PackageIndexClient index =
         service.sdistIndex(common.request(List.of(), RemoteServerOptions.NONE), progress);
     Download download = new Download(index, service.store(), new TreeSet<>());
-    EvidenceArchive archive =
-        new EvidenceArchive(service.store(), download, EvidenceOptions.author(key));
+    AuditEvidenceArchiveWriter archive =
+        new AuditEvidenceArchiveWriter(
+            service.store(), download, AttestationSigningOptions.author(key));
     results.writeTo(archive.statements());
     results.wheels().stream()
         .filter(wheel -> wheel.artifact().release().isPresent()) // a folder is no package
         .forEach(
             wheel -> archive.add(shipped(wheel, results, download), wheel.artifact().filename()));
-    archive.add("verification.json", VerifyJson.of(ProgramVersion.text(), Report.of(verification)));
+    archive.add(
+        "verification.json",
+        VerificationJsonFormatter.of(AsamanVersion.text(), VerificationReport.of(verification)));
     List<String> lines =
         results.wheels().stream()
             .map(wheel ->
@@ -119,9 +122,9 @@ public final class EvidenceCommand extends VerifyCommand {
 
   /// Gets files by their hashes, from wherever the index lists them now.
   private record Download(PackageIndexClient index, DiskCacheStore store, SortedSet<String> missing)
-      implements EvidenceArchive.Source {
-    Part tool(String name, String version, String fileName, String sha256) {
-      return new Part(
+      implements AuditEvidenceArchiveWriter.Source {
+    SbomPythonPackage tool(String name, String version, String fileName, String sha256) {
+      return new SbomPythonPackage(
           name, version, sha256, file(name, fileName, sha256, Optional.empty()), Optional.empty());
     }
 
@@ -143,14 +146,14 @@ public final class EvidenceCommand extends VerifyCommand {
     }
   }
 
-  private static ShippedWheel shipped(
-      VerificationResult wheel, SignedResults results, Download download) {
+  private static SbomWheelWithBuildInputs shipped(
+      WheelVerificationResult wheel, VerificationAttestationWriter results, Download download) {
     String name = wheel.artifact().name();
     String sha256 = wheel.artifact().sha256();
     String filename = wheel.artifact().filename();
-    Optional<BuildRecord> record = wheel.attempt().inputs().flatMap(InputsUsed::rebuilt);
-    Part part =
-        new Part(
+    Optional<BuildRecord> record = wheel.attempt().inputs().flatMap(UsedRebuildInputs::rebuilt);
+    SbomPythonPackage part =
+        new SbomPythonPackage(
             name,
             wheel.artifact().version(),
             sha256,
@@ -162,10 +165,10 @@ public final class EvidenceCommand extends VerifyCommand {
     boolean isPublished = results.isForeign(wheel);
     if (record.isPresent()) {
       BuildRecord.Inputs inputs = record.get().inputs();
-      return new ShippedWheel(
+      return new SbomWheelWithBuildInputs(
           part,
           Optional.of(
-              new Recipe.ListedFile(
+              new RebuildRecipe.ListedFile(
                   inputs.sdist().filename(),
                   inputs.sdist().sha256(),
                   record.get().run().sdistUrl().map(URI::create))),
@@ -185,7 +188,7 @@ public final class EvidenceCommand extends VerifyCommand {
         .attempt()
         .recipe()
         .map(recipe ->
-            new ShippedWheel(
+            new SbomWheelWithBuildInputs(
                 part,
                 Optional.of(recipe.sdist()),
                 recipe.tools().stream()
@@ -195,10 +198,10 @@ public final class EvidenceCommand extends VerifyCommand {
                 recipe.toolchain().map(PinnedToolchain::packages).orElse(List.of()),
                 List.of(),
                 List.of(),
-                wheel.attempt().rebuilt().map(Rebuilt::libraries).orElse(List.of()),
+                wheel.attempt().rebuilt().map(RebuiltWheelInfo::libraries).orElse(List.of()),
                 isPublished))
         .orElseGet(() ->
-            ShippedWheel.withoutBuild(
-                part, wheel.attempt().inputs().flatMap(InputsUsed::sdist), isPublished));
+            SbomWheelWithBuildInputs.withoutBuild(
+                part, wheel.attempt().inputs().flatMap(UsedRebuildInputs::sdist), isPublished));
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.plan.ParsedProjectFileCache;
 import org.asaman.engine.service.WheelBuildService;
@@ -52,7 +52,7 @@ public final class GenerateCommand extends ProgramCommand {
   private static final String CHECK = "--check";
 
   private final ProgressListener listener =
-      WheelBuildService.deduplicateMessages(event -> Progress.print(event, console));
+      WheelBuildService.deduplicateMessages(event -> ProgressDisplay.print(event, console));
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -112,12 +112,12 @@ public final class GenerateCommand extends ProgramCommand {
   @Option(names = "--no-dev", description = "Leave out the group dev.")
   private boolean noDev;
 
-  @Mixin private SelectionOptions selection = new SelectionOptions();
+  @Mixin private GroupAndExtraOptions selection = new GroupAndExtraOptions();
 
   @Override
   public Integer call() throws InterruptedException {
     if (requirements.isEmpty()) {
-      requirements = List.of(new OneRequirement().file());
+      requirements = List.of(new SingleRequirementsFileOption().file());
     }
     if (check) {
       checkAll();
@@ -183,7 +183,7 @@ public final class GenerateCommand extends ProgramCommand {
         format,
         output,
         wheels,
-        CommonOptions.projects(skip),
+        CommonCommandOptions.projects(skip),
         python,
         quorum,
         console.environment(),

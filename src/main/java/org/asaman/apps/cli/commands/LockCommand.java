@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.apps.cli.terminal.SyncChangeFormatter;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:the lock is written, or did not change", "1:something could not be locked"})
 public final class LockCommand extends ProgramCommand {
 
-  @Mixin OneRequirement named = new OneRequirement();
+  @Mixin SingleRequirementsFileOption named = new SingleRequirementsFileOption();
 
   @Option(
       names = "--build-deps",
@@ -69,7 +69,7 @@ public final class LockCommand extends ProgramCommand {
           "Take the wheel of this build tool, and build the others from source. May be repeated.")
   List<String> binaries = List.of();
 
-  @Mixin UpgradeOption upgrade = new UpgradeOption();
+  @Mixin UpgradePackagesOption upgrade = new UpgradePackagesOption();
 
   @Option(
       names = "--graph",
@@ -85,13 +85,13 @@ public final class LockCommand extends ProgramCommand {
       description = "Print which packages need a build tool, as the lock file has it.")
   Optional<String> why = Optional.empty();
 
-  @Mixin PackageOptions packages = new PackageOptions();
+  @Mixin PackageSelectionOptions packages = new PackageSelectionOptions();
 
-  @Mixin ToolchainOption toolchain = new ToolchainOption();
+  @Mixin CompilerPinningOptions toolchain = new CompilerPinningOptions();
 
-  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
 
-  @Mixin RemoteOptions remote = new RemoteOptions();
+  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
 
   @Override
   public Optional<Path> project() {
@@ -109,7 +109,7 @@ public final class LockCommand extends ProgramCommand {
     if (graph.isPresent() || why.isPresent()) {
       return print(requirement, file);
     }
-    SourceOptions what = new SourceOptions();
+    BuildInputOptions what = new BuildInputOptions();
     what.toolchain = toolchain;
     what.packages = packages;
     if (project) {
@@ -152,8 +152,8 @@ public final class LockCommand extends ProgramCommand {
               return made;
             });
     if (!common.quiet) {
-      ChangeText.of(changes, true).forEach(console::status);
-      ChangeText.of(locked.changes()).forEach(console::status);
+      SyncChangeFormatter.of(changes, true).forEach(console::status);
+      SyncChangeFormatter.of(locked.changes()).forEach(console::status);
       if (!dropped.isEmpty() && !request.packages().isSynced()) {
         console.warning(
             Message.of(
@@ -217,7 +217,8 @@ public final class LockCommand extends ProgramCommand {
     graph.ifPresent(format -> console.lines(format.render(lock)));
     why.ifPresent(name ->
         console.lines(
-            DependencyGraphFormat.renderDependents(lock, CommonOptions.project(name), file)));
+            DependencyGraphFormat.renderDependents(
+                lock, CommonCommandOptions.project(name), file)));
     return ExitCode.OK;
   }
 }

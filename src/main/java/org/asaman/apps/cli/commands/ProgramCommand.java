@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.apps.cli.terminal.Interruption;
-import org.asaman.apps.cli.terminal.ProgramVersion;
-import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.InterruptSignalHandler;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.WheelBuildService;
 import picocli.CommandLine;
@@ -47,19 +47,19 @@ public abstract class ProgramCommand implements Callable<Integer> {
 
   /// What a command has the engine do.
   public interface Work<T> {
-    T with(WheelBuildService service, Progress progress) throws InterruptedException;
+    T with(WheelBuildService service, ProgressDisplay progress) throws InterruptedException;
   }
 
   /// Has the engine do something: progress is shown, and Ctrl-C ends it tidily.
-  public <T> T engine(CommonOptions common, Work<T> work) throws InterruptedException {
+  public <T> T engine(CommonCommandOptions common, Work<T> work) throws InterruptedException {
     common.checkUsage();
     Map<String, String> environment = console.environment();
     Path store = common.store(environment);
     Path uv = Path.of(System.getProperty("asaman.uv", "uv"));
     try (WheelBuildService service =
-            new WheelBuildService(store, ProgramVersion.text(), uv, environment);
-        Interruption _ = new Interruption(console);
-        Progress progress = Progress.of(console, common.quiet, common.verbose)) {
+            new WheelBuildService(store, AsamanVersion.text(), uv, environment);
+        InterruptSignalHandler _ = new InterruptSignalHandler(console);
+        ProgressDisplay progress = ProgressDisplay.of(console, common.quiet, common.verbose)) {
       return work.with(service, progress);
     }
   }

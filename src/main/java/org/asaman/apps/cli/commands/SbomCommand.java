@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.asaman.apps.cli.terminal.AsamanVersion;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockOptions;
 import org.asaman.engine.service.WheelBuildService;
@@ -19,8 +19,8 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.Message;
-import org.asaman.proof.evidence.BillOfMaterials;
-import org.asaman.proof.evidence.Part;
+import org.asaman.proof.evidence.CycloneDxSbomGenerator;
+import org.asaman.proof.evidence.SbomPythonPackage;
 import org.asaman.sync.ProjectSbom;
 import org.asaman.sync.read.ProjectLayout;
 import org.asaman.sync.read.SyncRequest;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:it is written", "1:a lock is out of date, or a wheel is missing"},
     footer = "asaman sbom --no-dev -o sbom.cdx.json")
 public final class SbomCommand extends ProgramCommand {
-  @Mixin OneRequirement named = new OneRequirement();
+  @Mixin SingleRequirementsFileOption named = new SingleRequirementsFileOption();
 
   @Option(
       names = {"-o", "--output"},
@@ -55,7 +55,7 @@ public final class SbomCommand extends ProgramCommand {
   @Option(
       names = "--platform",
       paramLabel = "NAME",
-      converter = ToolchainOption.PlatformConverter.class,
+      converter = CompilerPinningOptions.PlatformConverter.class,
       description = "List only the wheels for this platform. May be repeated.")
   List<LinuxTargetPlatform> platforms = List.of();
 
@@ -65,7 +65,7 @@ public final class SbomCommand extends ProgramCommand {
       description = "Fetch missing wheels from here, as asaman sync does.")
   List<String> wheelhouses = List.of();
 
-  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
 
   private final Supplier<ProjectLayout> project = new Lazy<>(() -> named.layout());
 
@@ -97,7 +97,7 @@ public final class SbomCommand extends ProgramCommand {
         common.pythons.stream()
             .map(name -> PythonVersionName.parseMinorVersion(name).orElse(name))
             .toList();
-    BillOfMaterials bill =
+    CycloneDxSbomGenerator bill =
         engine(
             common,
             (service, progress) ->
@@ -108,14 +108,14 @@ public final class SbomCommand extends ProgramCommand {
                         pythons,
                         platforms)
                     .describe(request(project.get())));
-    String text = bill.text(ProgramVersion.number(), Optional.empty());
+    String text = bill.text(AsamanVersion.number(), Optional.empty());
     output.ifPresentOrElse(file -> OutputFormat.write(file, text), () -> console.lines(text));
     if (!common.quiet) {
       note(
           "scanners cannot match these libraries, which have no CPE: ", bill.librariesWithoutCpe());
       note(
           "these wheels may hide code that their builds linked statically: ",
-          bill.wheelsWithMachineCode().stream().map(Part::name).distinct().toList());
+          bill.wheelsWithMachineCode().stream().map(SbomPythonPackage::name).distinct().toList());
     }
     return ExitCode.OK;
   }
@@ -127,7 +127,7 @@ public final class SbomCommand extends ProgramCommand {
   }
 
   private SyncRequest request(ProjectLayout layout) {
-    SourceOptions sources = new SourceOptions();
+    BuildInputOptions sources = new BuildInputOptions();
     sources.requirements = List.of(layout.input());
     sources.packages.stored = Optional.of(layout.storedChoice());
     BuildRequest build =

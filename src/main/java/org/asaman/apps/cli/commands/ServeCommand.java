@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.serve.ServePolicy;
-import org.asaman.apps.serve.Wheels;
+import org.asaman.apps.serve.UnverifiedWheelServingPolicy;
+import org.asaman.apps.serve.WheelVerificationDatabase;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
@@ -69,7 +69,7 @@ public final class ServeCommand extends ProgramCommand {
           "What to do with a wheel that is not proven to match its source. warn: serve it, and flag"
               + " it on the pages. avoid: have installers take it only if it is pinned. strict:"
               + " refuse it (default: ${DEFAULT-VALUE}).")
-  ServePolicy policy = ServePolicy.WARN;
+  UnverifiedWheelServingPolicy policy = UnverifiedWheelServingPolicy.WARN;
 
   @Option(
       names = "--repository",
@@ -124,12 +124,12 @@ public final class ServeCommand extends ProgramCommand {
               + " invalid.")
   boolean newToken;
 
-  @Mixin MachineCodeOption machineCode = new MachineCodeOption();
-  @Mixin LockScopeOptions scope = new LockScopeOptions();
+  @Mixin VerifyMachineCodeOption machineCode = new VerifyMachineCodeOption();
+  @Mixin AllGroupsAndExtrasOptions scope = new AllGroupsAndExtrasOptions();
 
-  @Mixin RemoteOptions remote = new RemoteOptions();
+  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
 
-  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
 
   @Override
   public CommandLine in(Console caller) {
@@ -167,7 +167,7 @@ public final class ServeCommand extends ProgramCommand {
       byte[] secret = new byte[32];
       new SecureRandom().nextBytes(secret);
       String token = HexFormat.of().formatHex(secret);
-      try (Wheels wheels = Wheels.open(place)) {
+      try (WheelVerificationDatabase wheels = WheelVerificationDatabase.open(place)) {
         wheels.setToken(Digest.ofUtf8(token).hash());
       }
       console.line(token);
@@ -177,15 +177,18 @@ public final class ServeCommand extends ProgramCommand {
     return engine(
         common,
         (service, progress) -> {
-          try (Wheels wheels = Wheels.open(place, machineCode.enabled)) {
-            new ServeRun(this, wheels, folder.resolve("evidence"), key, service, progress).serve();
+          try (WheelVerificationDatabase wheels =
+              WheelVerificationDatabase.open(place, machineCode.enabled)) {
+            new PackageIndexServerRunner(
+                    this, wheels, folder.resolve("evidence"), key, service, progress)
+                .serve();
             return ExitCode.OK;
           }
         });
   }
 
   private Path folder() {
-    Path folder = data.orElseGet(() -> CommonOptions.usualData(console.environment()));
+    Path folder = data.orElseGet(() -> CommonCommandOptions.usualData(console.environment()));
     try {
       Path made = Files.createDirectories(folder);
       UnixFileOwnership.requireTrusted(made, made.resolveSibling(""));

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.apps.cli.terminal.Help;
-import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.cli.terminal.VerdictReport;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
+import org.asaman.apps.cli.terminal.ReportFileWriter;
+import org.asaman.apps.cli.terminal.ReproducibilityReportPrinter;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.DiskCacheStore;
@@ -24,10 +24,10 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Hint;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.proof.evidence.EvidenceFolder;
-import org.asaman.proof.stress.Stress;
-import org.asaman.proof.stress.Variation;
-import org.asaman.proof.stress.Verdict;
+import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.stress.BuildConditionVariation;
+import org.asaman.proof.stress.ReproducibilityCheckRunner;
+import org.asaman.proof.stress.WheelReproducibilityResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
     exitCodeList = {"0:all are reproducible", "1:something is not, or was not built"},
     footer = {"asaman stress .", "asaman stress requirements.txt --html report.html"})
 public final class StressCommand extends ProgramCommand {
-  @Mixin SourceOptions what = new SourceOptions();
+  @Mixin BuildInputOptions what = new BuildInputOptions();
 
   @Option(
       names = "--vary",
@@ -65,19 +65,19 @@ public final class StressCommand extends ProgramCommand {
 
   @Option(
       names = "--fresh",
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description = "Ignore earlier results and rebuild everything.")
   boolean fresh;
 
-  @Mixin ResultFiles files = new ResultFiles();
+  @Mixin ReportFileWriter files = new ReportFileWriter();
 
-  @Mixin EvidenceOptions evidence = new EvidenceOptions();
+  @Mixin AttestationSigningOptions evidence = new AttestationSigningOptions();
 
-  @Mixin RepairOptions repair = new RepairOptions();
+  @Mixin WheelRepairOptions repair = new WheelRepairOptions();
 
-  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
 
-  @Mixin RemoteOptions remote = new RemoteOptions();
+  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
 
   @Override
   public List<String> defaults() {
@@ -101,21 +101,25 @@ public final class StressCommand extends ProgramCommand {
         "--vary and --without-asaman are for rebuilds here",
         Hint.of("leave out these or --remote"));
     BuildRequest request = request();
-    Stress stress = new Stress(variations(), naked, fresh ? CachePolicy.REFRESH : CachePolicy.USE);
+    ReproducibilityCheckRunner stress =
+        new ReproducibilityCheckRunner(
+            variations(), naked, fresh ? CachePolicy.REFRESH : CachePolicy.USE);
     Optional<SigningKey> key = evidence.key(console);
-    List<Verdict> verdicts =
+    List<WheelReproducibilityResult> verdicts =
         engine(
             common,
             (service, progress) -> {
-              List<Verdict> all = stress.run(service, request, false, progress);
+              List<WheelReproducibilityResult> all = stress.run(service, request, false, progress);
               key.ifPresent(_ ->
                   sign(
                       all,
-                      new EvidenceFolder(evidence.folder(), EvidenceOptions.author(key)),
+                      new AttestationFolder(
+                          evidence.folder(), AttestationSigningOptions.author(key)),
                       service.store()));
               return all;
             });
-    return new VerdictReport(console, common.quiet, files, what.projects).of(verdicts);
+    return new ReproducibilityReportPrinter(console, common.quiet, files, what.projects)
+        .of(verdicts);
   }
 
   /// A project is built as `asaman build --release` builds it, so the verdicts are about the files
@@ -128,9 +132,10 @@ public final class StressCommand extends ProgramCommand {
         : common.request(what, repair.repair(), servers);
   }
 
-  private static void sign(List<Verdict> verdicts, EvidenceFolder folder, DiskCacheStore store) {
+  private static void sign(
+      List<WheelReproducibilityResult> verdicts, AttestationFolder folder, DiskCacheStore store) {
     verdicts.stream()
-        .filter(Verdict::isReproducible)
+        .filter(WheelReproducibilityResult::isReproducible)
         .flatMap(verdict -> verdict.record().stream())
         .forEach(record ->
             folder.add(
@@ -149,23 +154,23 @@ public final class StressCommand extends ProgramCommand {
             .isPresent();
   }
 
-  private Set<Variation> variations() {
+  private Set<BuildConditionVariation> variations() {
     return vary.isEmpty()
-        ? Variation.ALL
+        ? BuildConditionVariation.ALL
         : vary.stream()
             .filter(name -> !name.equals("nothing"))
             .map(this::variation)
-            .collect(Collectors.toCollection(() -> EnumSet.noneOf(Variation.class)));
+            .collect(Collectors.toCollection(() -> EnumSet.noneOf(BuildConditionVariation.class)));
   }
 
-  private Variation variation(String name) {
-    Variation variation =
-        Variation.named(name)
+  private BuildConditionVariation variation(String name) {
+    BuildConditionVariation variation =
+        BuildConditionVariation.named(name)
             .orElseThrow(() ->
                 AsamanException.usage(
                     "--vary " + name + " is unknown", Hint.of("see asaman stress --help")));
     throwUsageIf(
-        !naked && !Variation.DECIDING.contains(variation),
+        !naked && !BuildConditionVariation.DECIDING.contains(variation),
         "--vary " + name + " changes what asaman always sets to one value",
         Hint.of("add --without-asaman"));
     return variation;

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.terminal.ChangeText;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.Help;
-import org.asaman.apps.cli.terminal.Progress;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.apps.cli.terminal.SyncChangeFormatter;
 import org.asaman.apps.cli.terminal.SyncReportFormatter;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.settings.PackageIndexOptions;
@@ -61,7 +61,7 @@ import picocli.CommandLine.Spec;
 public final class SyncCommand extends ProgramCommand {
   @Spec CommandSpec spec = CommandSpec.create();
 
-  @Mixin OneRequirement named = new OneRequirement();
+  @Mixin SingleRequirementsFileOption named = new SingleRequirementsFileOption();
 
   @Option(
       names = "--locked",
@@ -110,7 +110,7 @@ public final class SyncCommand extends ProgramCommand {
           "Show what would change, and change nothing. With --upgrade, it resolves the new pins.")
   boolean dryRun;
 
-  @Mixin UpgradeOption upgrade = new UpgradeOption();
+  @Mixin UpgradePackagesOption upgrade = new UpgradePackagesOption();
 
   @Option(
       names = {"-o", "--output"},
@@ -121,16 +121,16 @@ public final class SyncCommand extends ProgramCommand {
   @Option(
       names = "--build-deps",
       paramLabel = "FROM",
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description =
           "Install build tools from wheels (binary), or build them too (source). Default: as in your settings, else binary.")
   Optional<BuildDepsInstallMode> buildDeps = Optional.empty();
 
-  @Mixin PackageOptions packages = new PackageOptions();
-  @Mixin ToolchainOption toolchain = new ToolchainOption();
-  @Mixin RepairOptions repair = new RepairOptions();
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin RemoteOptions remote = new RemoteOptions();
+  @Mixin PackageSelectionOptions packages = new PackageSelectionOptions();
+  @Mixin CompilerPinningOptions toolchain = new CompilerPinningOptions();
+  @Mixin WheelRepairOptions repair = new WheelRepairOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
+  @Mixin RemoteExecutionOptions remote = new RemoteExecutionOptions();
 
   private final Supplier<ProjectLayout> project = new Lazy<>(this::find);
 
@@ -160,7 +160,7 @@ public final class SyncCommand extends ProgramCommand {
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
         Hint.of("leave them out, or --no-install"));
     if (dryRun) {
-      ChangeText.of(
+      SyncChangeFormatter.of(
               this.<SyncPreview>engine(
                   common,
                   (service, progress) ->
@@ -191,15 +191,15 @@ public final class SyncCommand extends ProgramCommand {
       finished = true;
     } finally {
       if (!common.quiet) {
-        ChangeText.of(changes, finished).forEach(console::sentence);
+        SyncChangeFormatter.of(changes, finished).forEach(console::sentence);
       }
     }
     if (!common.quiet) {
       console.sentence(SyncReportFormatter.format(report));
       for (SyncChange change : changes) {
         if (change instanceof SyncChange.ToCommit files) {
-          console.sentence(ChangeText.of(files));
-          ChangeText.ignoredFilesWarning(files).ifPresent(console::warning);
+          console.sentence(SyncChangeFormatter.of(files));
+          SyncChangeFormatter.ignoredFilesWarning(files).ifPresent(console::warning);
         }
       }
     }
@@ -207,7 +207,8 @@ public final class SyncCommand extends ProgramCommand {
   }
 
   private PackageInstallFilter part() {
-    return PackageInstallFilter.of(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
+    return PackageInstallFilter.of(
+        noDev, noProject, Set.copyOf(CommonCommandOptions.projects(members)));
   }
 
   private ProjectLayout find() {
@@ -216,7 +217,7 @@ public final class SyncCommand extends ProgramCommand {
   }
 
   private SyncRequest request(ProjectLayout layout) {
-    SourceOptions sources = new SourceOptions();
+    BuildInputOptions sources = new BuildInputOptions();
     sources.requirements = List.of(layout.input());
     sources.toolchain = toolchain;
     sources.packages = packages;
@@ -276,7 +277,7 @@ public final class SyncCommand extends ProgramCommand {
   }
 
   /// Hides the line of each finished wheel, as the list of changes names them at the end.
-  private void show(ProgressEvent event, Progress progress) {
+  private void show(ProgressEvent event, ProgressDisplay progress) {
     switch (event) {
       case ProgressEvent.Finished done
           when (done.outcome() == ProgressEvent.Outcome.FAILED && !fix)

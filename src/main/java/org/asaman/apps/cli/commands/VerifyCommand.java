@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.AsamanVersion;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.Help;
-import org.asaman.apps.cli.terminal.ProgramVersion;
-import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.report.Report;
-import org.asaman.apps.report.WayForward;
+import org.asaman.apps.cli.terminal.ProgressDisplay;
+import org.asaman.apps.cli.terminal.ReportFileWriter;
+import org.asaman.apps.report.MustFixFailureHints;
+import org.asaman.apps.report.VerificationReport;
 import org.asaman.engine.build.output.AvailableWheelInventory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
@@ -38,20 +38,20 @@ import org.asaman.formats.problem.ShellQuoter;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInputBuffer;
-import org.asaman.proof.evidence.EvidenceFolder;
-import org.asaman.proof.input.Baseline;
-import org.asaman.proof.input.HostedWheels;
+import org.asaman.proof.evidence.AttestationFolder;
+import org.asaman.proof.input.BaselineRevision;
+import org.asaman.proof.input.PublishedDistributionFetcher;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.input.VerifyTargetsParser;
-import org.asaman.proof.model.VerificationResult;
-import org.asaman.proof.policy.Policy;
-import org.asaman.proof.policy.StaleException;
-import org.asaman.proof.policy.Verification;
-import org.asaman.proof.recipe.Recipe;
-import org.asaman.proof.verify.RebuildMode;
-import org.asaman.proof.verify.SignedResults;
-import org.asaman.proof.verify.Verifier;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.policy.ObsoleteAllowEntry;
+import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.policy.VerificationRunResult;
+import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.verify.LocalRebuildPolicy;
+import org.asaman.proof.verify.VerificationAttestationWriter;
 import org.asaman.proof.verify.VerifyOptions;
+import org.asaman.proof.verify.WheelVerificationService;
 import org.asaman.sync.read.ProjectFinder;
 import org.asaman.sync.read.SyncOutputFolder;
 import org.asaman.sync.verified.VerifiedNotes;
@@ -126,26 +126,26 @@ public class VerifyCommand extends ProgramCommand {
           "Fail on notes too. After a rebuild, the wheel must install exactly what its source builds.")
   boolean strict;
 
-  @Mixin MachineCodeOption machineCode = new MachineCodeOption();
-  @Mixin SelectionOptions selection = new SelectionOptions();
+  @Mixin VerifyMachineCodeOption machineCode = new VerifyMachineCodeOption();
+  @Mixin GroupAndExtraOptions selection = new GroupAndExtraOptions();
 
-  @Mixin AcceptOptions accept = new AcceptOptions();
-  @Mixin SinceOption since = new SinceOption();
+  @Mixin AcceptFindingsOptions accept = new AcceptFindingsOptions();
+  @Mixin BaselineRevisionOption since = new BaselineRevisionOption();
 
-  @Mixin VerifyOutput report = new VerifyOutput();
-  @Mixin ResultFiles files = new ResultFiles();
+  @Mixin VerificationReportPrinter report = new VerificationReportPrinter();
+  @Mixin ReportFileWriter files = new ReportFileWriter();
 
-  @Mixin EvidenceOptions evidence = new EvidenceOptions();
+  @Mixin AttestationSigningOptions evidence = new AttestationSigningOptions();
 
   @Option(
       names = "--rebuild",
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description = "Rebuild every wheel here, even if enough builders that you trust agree on it.")
   boolean rebuild;
 
   @Option(
       names = {"--no-rebuild", "--offline"},
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description =
           "Rebuild nothing here: only the signed results of builders that you trust count.")
   boolean noRebuild;
@@ -153,7 +153,7 @@ public class VerifyCommand extends ProgramCommand {
   @Option(
       names = "--recipes",
       paramLabel = "DIR",
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description =
           "Write down how each wheel was rebuilt, as NAME.recipe.json. Name such a file as TARGET to"
               + " rebuild the wheel on another machine.")
@@ -163,7 +163,7 @@ public class VerifyCommand extends ProgramCommand {
       names = "--tries",
       paramLabel = "N",
       defaultValue = "" + VerifyOptions.TRIES,
-      order = Help.RARE,
+      order = CommandHelpFormatter.RARE,
       description = "Try up to N ways to build each wheel (default: ${DEFAULT-VALUE}).")
   int tries = VerifyOptions.TRIES;
 
@@ -175,7 +175,7 @@ public class VerifyCommand extends ProgramCommand {
               + " best (the default) means all that an installer could take here, pure those for every platform, native those for this one.")
   String wheels = "best";
 
-  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin CommonCommandOptions common = new CommonCommandOptions();
 
   /// Without the options whose values this finds out for each wheel, and with its own meaning of
   /// others.
@@ -250,7 +250,7 @@ public class VerifyCommand extends ProgramCommand {
   public Optional<Path> project() {
     return Stream.of(unplanned(), requirements)
         .flatMap(List::stream)
-        .filter(name -> !name.endsWith(".whl") && !name.endsWith(Recipe.SUFFIX))
+        .filter(name -> !name.endsWith(".whl") && !name.endsWith(RebuildRecipe.SUFFIX))
         .map(Path::of)
         .flatMap(path ->
             Files.isDirectory(path) ? VerifyTargetsParser.filesOf(path).stream() : Stream.of(path))
@@ -276,9 +276,10 @@ public class VerifyCommand extends ProgramCommand {
     if (!quick) {
       machineCode.check(plan.options().policy());
     }
-    Verifier.Result result = engine(common, (service, progress) -> verify(plan, service, progress));
+    WheelVerificationService.Result result =
+        engine(common, (service, progress) -> verify(plan, service, progress));
     writeRecipes(result.verification().results());
-    Verification verification =
+    VerificationRunResult verification =
         accept.enabled ? acceptFindings(plan, result) : result.verification();
     printReport(plan, verification);
     return verification.passes() ? ExitCode.OK : ExitCode.FAILED;
@@ -334,21 +335,21 @@ public class VerifyCommand extends ProgramCommand {
   private record Plan(
       VerifyTargets targets,
       Optional<AvailableWheelInventory> ownWheels,
-      Optional<Baseline> baseline,
+      Optional<BaselineRevision> baseline,
       Path project,
       ProjectConfig config,
       Optional<SigningKey> key,
-      AcceptedFiles accepted,
+      AcceptedFindingsStore accepted,
       VerifyOptions options) {}
 
   private Plan plan(VerifyTargets parsed, Optional<VerificationResultLabel> required) {
-    Optional<HostedWheels.Kind> kind =
-        Stream.of(HostedWheels.Kind.values())
+    Optional<PublishedDistributionFetcher.Kind> kind =
+        Stream.of(PublishedDistributionFetcher.Kind.values())
             .filter(one -> one.name().equalsIgnoreCase(wheels))
             .findFirst();
     Optional<AvailableWheelInventory> ours =
         kind.isPresent() ? Optional.empty() : Optional.of(ownWheels(parsed));
-    Optional<Baseline> baseline =
+    Optional<BaselineRevision> baseline =
         since.baseline(
             !parsed.files().isEmpty() || synced().findAny().isPresent(), console.environment());
     VerifyTargets named =
@@ -364,11 +365,11 @@ public class VerifyCommand extends ProgramCommand {
         config
             .trust()
             .map(all -> key.map(own -> all.withoutLocalBuilder(own.verifyingKey())).orElse(all));
-    AcceptedFiles accepted =
-        AcceptedFiles.read(
+    AcceptedFindingsStore accepted =
+        AcceptedFindingsStore.read(
             named,
             project,
-            Policy.of(
+            VerificationPolicy.of(
                 required,
                 config
                     .verify()
@@ -376,10 +377,10 @@ public class VerifyCommand extends ProgramCommand {
                     .withFlagIf(BooleanVerificationSetting.STRICT, strict)));
     VerifyOptions options =
         new VerifyOptions(
-            ProgramVersion.text(),
+            AsamanVersion.text(),
             common.request(named.files(), RemoteServerOptions.NONE),
             selection.of(named.files(), true),
-            kind.orElse(HostedWheels.Kind.BEST),
+            kind.orElse(PublishedDistributionFetcher.Kind.BEST),
             quick,
             allPlatforms,
             machineCode.enabled,
@@ -410,16 +411,17 @@ public class VerifyCommand extends ProgramCommand {
         Hint.of("verify them one by one"));
   }
 
-  private Verifier.Result verify(Plan plan, WheelBuildService service, Progress progress)
-      throws InterruptedException {
+  private WheelVerificationService.Result verify(
+      Plan plan, WheelBuildService service, ProgressDisplay progress) throws InterruptedException {
     VerifyTargets named = plan.targets();
     if (targets.isEmpty() || targets.stream().map(Path::of).anyMatch(Files::isDirectory)) {
       named.files().forEach(file -> progress.note("verifying " + file));
     }
-    Verifier verifier =
-        new Verifier(service, plan.options(), quick && accept.enabled ? progress::count : progress);
+    WheelVerificationService verifier =
+        new WheelVerificationService(
+            service, plan.options(), quick && accept.enabled ? progress::count : progress);
     if (plan.ownWheels().isPresent()) {
-      return new Verifier.Result(
+      return new WheelVerificationService.Result(
           verifier.compare(named.environments().getFirst(), plan.ownWheels().get()), named);
     }
     if (targets.isEmpty()) {
@@ -433,43 +435,45 @@ public class VerifyCommand extends ProgramCommand {
     ProjectVerifier.Result outputs =
         new ProjectVerifier(service, plan.options(), plan.baseline(), progress)
             .run(generated(), named);
-    Verifier.Result checked = verifier.verify(outputs.targets(), outputs.synced());
+    WheelVerificationService.Result checked = verifier.verify(outputs.targets(), outputs.synced());
     VerifyTargets resolved = checked.targets();
-    Verification done = plan.accepted().projects(resolved).decide(checked.verification());
+    VerificationRunResult done = plan.accepted().projects(resolved).decide(checked.verification());
     finish(
         service,
         progress,
         done,
-        new SignedResults(done.results(), resolved.ownWheels(outputs.synced()), service.store()),
+        new VerificationAttestationWriter(
+            done.results(), resolved.ownWheels(outputs.synced()), service.store()),
         plan.key());
-    return new Verifier.Result(done, resolved);
+    return new WheelVerificationService.Result(done, resolved);
   }
 
-  private void writeRecipes(List<VerificationResult> results) {
+  private void writeRecipes(List<WheelVerificationResult> results) {
     recipes.ifPresent(folder ->
         results.forEach(
             wheel -> wheel.attempt().recipe().ifPresent(recipe -> write(recipe, folder))));
   }
 
   /// Lets the user accept findings, and decides again with the updated files.
-  private Verification acceptFindings(Plan plan, Verifier.Result result) {
+  private VerificationRunResult acceptFindings(Plan plan, WheelVerificationService.Result result) {
     VerifyTargets resolved = result.targets();
     accept.run(plan.accepted().projects(resolved), result.verification(), console);
-    Verification verification =
-        AcceptedFiles.read(resolved, plan.project(), plan.options().policy())
+    VerificationRunResult verification =
+        AcceptedFindingsStore.read(resolved, plan.project(), plan.options().policy())
             .projects(resolved)
             .decide(result.verification());
-    WayForward.of(Report.of(verification)).forEach(console::status);
+    MustFixFailureHints.of(VerificationReport.of(verification)).forEach(console::status);
     return verification;
   }
 
-  private void printReport(Plan plan, Verification verification) {
+  private void printReport(Plan plan, VerificationRunResult verification) {
     report.print(
-        Report.of(
+        VerificationReport.of(
             verification,
             plan.ownWheels().isPresent()
                 ? List.of()
-                : StaleException.in(plan.config().verify(), verification, plan.targets().files())),
+                : ObsoleteAllowEntry.in(
+                    plan.config().verify(), verification, plan.targets().files())),
         console,
         common,
         files);
@@ -513,30 +517,35 @@ public class VerifyCommand extends ProgramCommand {
   /// What is done with the results while the engine is at hand.
   void finish(
       WheelBuildService service,
-      Progress progress,
-      Verification verification,
-      SignedResults results,
+      ProgressDisplay progress,
+      VerificationRunResult verification,
+      VerificationAttestationWriter results,
       Optional<SigningKey> key)
       throws InterruptedException {
     key.ifPresent(_ -> {
-      results.writeTo(new EvidenceFolder(evidence.folder(), EvidenceOptions.author(key)));
+      results.writeTo(
+          new AttestationFolder(evidence.folder(), AttestationSigningOptions.author(key)));
       if (!common.quiet) {
         console.status("the signed results are in " + evidence.folder());
       }
     });
   }
 
-  private static void write(Recipe recipe, Path folder) {
+  private static void write(RebuildRecipe recipe, Path folder) {
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be made", e, Hint.of("name another --recipes"));
     }
-    ResultFiles.write(
-        folder.resolve(recipe.wheel().filename() + Recipe.SUFFIX), recipe.text(), "--recipes");
+    ReportFileWriter.write(
+        folder.resolve(recipe.wheel().filename() + RebuildRecipe.SUFFIX),
+        recipe.text(),
+        "--recipes");
   }
 
-  private RebuildMode when() {
-    return rebuild ? RebuildMode.ALWAYS : noRebuild ? RebuildMode.NEVER : RebuildMode.MISSING;
+  private LocalRebuildPolicy when() {
+    return rebuild
+        ? LocalRebuildPolicy.ALWAYS
+        : noRebuild ? LocalRebuildPolicy.NEVER : LocalRebuildPolicy.MISSING;
   }
 }

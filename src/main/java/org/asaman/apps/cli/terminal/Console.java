@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.asaman.apps.report.ReportJson;
+import org.asaman.apps.report.JsonReportFormatter;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.DisplayTextSanitizer;
 import org.asaman.formats.problem.Hint;
@@ -84,7 +84,7 @@ public final class Console {
 
   /// Prints JSON in ASCII. Its escapes keep every value intact.
   public void json(String text) {
-    document(ReportJson.escaped(text, NOT_ASCII));
+    document(JsonReportFormatter.escaped(text, NOT_ASCII));
   }
 
   /// Prints a line of the result.
@@ -145,7 +145,8 @@ public final class Console {
         IntStream.range(0, headings.size())
             .map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
             .toArray();
-    for (int excess = IntStream.of(widths).sum() + 2 * (widths.length - 1) - Help.WIDTH;
+    for (int excess =
+            IntStream.of(widths).sum() + 2 * (widths.length - 1) - CommandHelpFormatter.WIDTH;
         excess > 0;
         excess--) {
       IntStream.range(0, widths.length - 1)

@@ -113,12 +113,12 @@ public record MessagePrinter(
       parts.add(followsOption && !isOption ? parts.removeLast() + " " + argument : argument);
       followsOption = isOption;
     }
-    return Wrapping.command(parts, terminalWidth.getAsInt());
+    return LineWrapper.command(parts, terminalWidth.getAsInt());
   }
 
   private List<String> formatLabeled(String label, String style, String text) {
     int width = terminalWidth.getAsInt();
-    List<String> lines = Wrapping.prose(label + " " + DisplayTextSanitizer.escape(text), width);
+    List<String> lines = LineWrapper.prose(label + " " + DisplayTextSanitizer.escape(text), width);
     String firstLine = escapeLine(label, lines.getFirst().substring(label.length()));
     return Stream.concat(
             Stream.of(styled(label, style) + firstLine),
@@ -134,7 +134,7 @@ public record MessagePrinter(
 
   private List<String> formatProse(String text) {
     int width = text.length() > MIN_TERMINAL_WIDTH ? terminalWidth.getAsInt() : 0;
-    return Wrapping.prose(DisplayTextSanitizer.escape(text), width).stream()
+    return LineWrapper.prose(DisplayTextSanitizer.escape(text), width).stream()
         .map(this::escapeLine)
         .toList();
   }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.proof.tree.FilePaths;
+import org.asaman.proof.tree.ArchiveMemberPaths;
 
 /// A `.pth` file in `site-packages`. At each start, Python runs its imports and adds its other
 /// lines to the path.
@@ -23,11 +23,11 @@ record PthFile(Path site, List<String> lines) {
   static Optional<PthFile> at(VirtualEnvironment environment, String path) {
     return environment
         .siteOf(path)
-        .filter(site -> path.endsWith(".pth") && FilePaths.folder(path).equals(site))
+        .filter(site -> path.endsWith(".pth") && ArchiveMemberPaths.folder(path).equals(site))
         .flatMap(_ -> environment.files().content(path))
         .map(content ->
             new PthFile(
-                environment.realRoot().resolve(FilePaths.folder(path)),
+                environment.realRoot().resolve(ArchiveMemberPaths.folder(path)),
                 new String(content, UTF_8)
                     .lines()
                     .map(String::stripTrailing)

@@ -23,11 +23,11 @@ import org.asaman.formats.project.DirectoryLister;
 import org.asaman.formats.project.PathCanonicalizer;
 import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
-import org.asaman.proof.model.Fact;
-import org.asaman.proof.model.Finding;
-import org.asaman.proof.model.Rule;
-import org.asaman.proof.tree.FilePaths;
-import org.asaman.proof.tree.FolderTree;
+import org.asaman.proof.model.FindingHeadlineDetail;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.tree.ArchiveMemberPaths;
+import org.asaman.proof.tree.DiskFileTree;
 
 /// The layout and the files of a virtual environment. Paths start at its folder.
 public final class VirtualEnvironment {
@@ -40,21 +40,22 @@ public final class VirtualEnvironment {
   private final Path realRoot;
   private final String python;
   private final List<String> sites;
-  private final FolderTree files;
-  private final NavigableMap<Release, InstalledPackage> packages = new TreeMap<>();
-  private final Supplier<List<OwnProject>> ownProjects = new Lazy<>(() -> OwnProject.in(this));
+  private final DiskFileTree files;
+  private final NavigableMap<Release, InstalledDistInfo> packages = new TreeMap<>();
+  private final Supplier<List<InstalledFirstPartyProject>> ownProjects =
+      new Lazy<>(() -> InstalledFirstPartyProject.in(this));
 
   private VirtualEnvironment(Path root, String python, List<String> sites) {
     this.root = root;
     this.realRoot = PathCanonicalizer.of(root);
     this.python = python;
     this.sites = sites;
-    this.files = FolderTree.untrusted(realRoot);
+    this.files = DiskFileTree.untrusted(realRoot);
     for (String site : sites) {
       files.below(site).stream()
-          .map(path -> FilePaths.top(path.substring(site.length())))
+          .map(path -> ArchiveMemberPaths.top(path.substring(site.length())))
           .distinct()
-          .flatMap(folder -> InstalledPackage.at(files, site, folder).stream())
+          .flatMap(folder -> InstalledDistInfo.at(files, site, folder).stream())
           .forEach(found -> packages.putIfAbsent(found.release(), found));
     }
   }
@@ -124,11 +125,11 @@ public final class VirtualEnvironment {
     return OperatingSystem.current().scriptsFolder() + "/";
   }
 
-  FolderTree files() {
+  DiskFileTree files() {
     return files;
   }
 
-  List<InstalledPackage> packages() {
+  List<InstalledDistInfo> packages() {
     return List.copyOf(packages.values());
   }
 
@@ -137,7 +138,7 @@ public final class VirtualEnvironment {
   }
 
   /// The release must be installed.
-  InstalledPackage installed(Release release) {
+  InstalledDistInfo installed(Release release) {
     return Objects.requireNonNull(packages.get(release));
   }
 
@@ -173,20 +174,20 @@ public final class VirtualEnvironment {
                     new LocalProjectFolder(PathCanonicalizer.of(folder), note.editable())));
   }
 
-  List<OwnProject> ownProjects() {
+  List<InstalledFirstPartyProject> ownProjects() {
     return ownProjects.get();
   }
 
   /// The releases that were installed from the user's own project folders.
   public List<Release> ownReleases() {
-    return ownProjects().stream().map(OwnProject::release).toList();
+    return ownProjects().stream().map(InstalledFirstPartyProject::release).toList();
   }
 
   /// The releases whose installer noted no folder, checkout or file as their origin.
   public List<Release> fromIndex() {
     return packages.values().stream()
         .filter(one -> !one.hasDirectUrl())
-        .map(InstalledPackage::release)
+        .map(InstalledDistInfo::release)
         .toList();
   }
 
@@ -198,15 +199,16 @@ public final class VirtualEnvironment {
         : site.replaceAll("[^/]+", "..") + path;
   }
 
-  Finding finding(Rule rule, String path) {
-    return Finding.of(rule, member(path));
+  VerificationFinding finding(FindingType rule, String path) {
+    return VerificationFinding.of(rule, member(path));
   }
 
   /// A finding that shows the line at fault.
-  Finding finding(Rule rule, String path, Optional<String> line) {
+  VerificationFinding finding(FindingType rule, String path, Optional<String> line) {
     return finding(rule, path)
         .naming(
-            line.map(
-                text -> new Fact.AddedLine(DisplayTextSanitizer.truncate(text.strip(), 1000))));
+            line.map(text ->
+                new FindingHeadlineDetail.AddedLine(
+                    DisplayTextSanitizer.truncate(text.strip(), 1000))));
   }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.apps.cli.terminal.ChangeText;
+import org.asaman.apps.cli.terminal.SyncChangeFormatter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -193,14 +193,16 @@ class MultiTargetBuildLockTest {
         315532800);
     BundledLibraryFinder bundledLibraries = new BundledLibraryFinder(List.of(wheel));
     assertThat(
-            ChangeText.of(BuildLockDiff.between(Optional.of(oldLock), newLock, bundledLibraries)))
+            SyncChangeFormatter.of(
+                BuildLockDiff.between(Optional.of(oldLock), newLock, bundledLibraries)))
         .containsExactly(
             " - idna==3.9",
             " + idna==3.10",
             "   openssl 3.5.1 -> 3.5.2 in psycopg2",
             "   build tools in all builds: libpq 17 -> 18, openssl 3.5.1 -> 3.5.2");
     assertThat(
-            ChangeText.of(BuildLockDiff.between(Optional.of(newLock), newLock, bundledLibraries)))
+            SyncChangeFormatter.of(
+                BuildLockDiff.between(Optional.of(newLock), newLock, bundledLibraries)))
         .isEmpty();
   }
 

@@ -1,0 +1,103 @@
+package org.asaman.apps.cli;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.InvokeDynamicEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.constantpool.MethodTypeEntry;
+import java.lang.invoke.MethodHandleInfo;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Lists the classes and lambdas for the JVM's class archive, when asaman itself is built. A list
+/// from a training run would need a network and a sandbox, and would differ each time.
+public final class JvmClassArchiveListGenerator {
+  private static final Pattern USED =
+      Pattern.compile(
+          "(org/asaman|picocli|com/jcraft|tools/jackson|com/fasterxml|org/tomlj|org/antlr|com/google/protobuf|org/slf4j)/.*"
+              + "|org/apache/hc/(?!.*(nio|async|reactor|http2|[cC]ookie|entity/(mime|compress))).*"
+              + "|(sun/security/(ssl|x509|util|rsa|ec)|java/util/(stream|regex)|java/time/format|sun/nio/fs)/[^/]*"
+              + "|(java/util/(function|concurrent|concurrent/locks)|java/lang/(invoke|runtime)|sun/security/(pkcs|jca|validator)|build/bazel/remote/execution/v2)/[^/]*"
+              + "|(java/(io|lang|lang/reflect|math|net|nio/(channels|file|file/attribute)|security|security/cert|time|util|util/zip)|sun/nio/ch)/[^/]*"
+              + "|(sun/(security/provider|util/(calendar|cldr|locale|locale/provider|resources))|sun/reflect/generics/.*|com/sun/crypto/provider)/[^/]*"
+              + "|(jdk/internal/(math|platform.*|reflect|util|vm)|java/lang/management|(com/)?sun/management(/internal|/spi)?)/[^/]*");
+
+  private static final Pattern WITH_LAMBDAS =
+      Pattern.compile(
+          "org/asaman/(?!apps/serve/).*|tools/jackson/(core/util|databind(/ext/javatime/.*|/introspect|/util)?)/[^/]*|"
+              + "org/tomlj/[^/]*|org/apache/hc/.*|sun/security/(pkcs|util)/.*"
+              + "|java/util/(function|regex|stream)/(?!Double|Long|Gather).*"
+              + "|java/lang/(Process|Virtual).*|sun/nio/fs/.*|jdk/internal/platform/.*|sun/util/(cldr|locale)/.*");
+
+  private JvmClassArchiveListGenerator() {}
+
+  /// Takes the file to write, then the program's jars or folders.
+  public static void main(String[] args) throws IOException {
+    SortedSet<String> lines = new TreeSet<>();
+    for (String module : List.of("java.base", "java.management", "jdk.management")) {
+      add(Path.of(URI.create("jrt:/" + module)), lines);
+    }
+    for (Path root : Stream.of(args).skip(1).map(Path::of).toList()) {
+      if (Files.isDirectory(root)) {
+        add(root, lines);
+      } else {
+        try (FileSystem jar = FileSystems.newFileSystem(root)) {
+          add(jar.getPath("/"), lines);
+        }
+      }
+    }
+
+    Files.write(Path.of(args[0]), lines);
+  }
+
+  private static void add(Path root, Set<String> lines) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+        String name = root.relativize(file).toString().replaceFirst("\\.class$", "");
+        if (USED.matcher(name).matches()) {
+          lines.add(name);
+
+          if (WITH_LAMBDAS.matcher(name).matches()) {
+            addLambdas(name, ClassFile.of().parse(file), lines);
+          }
+        }
+      }
+    }
+  }
+
+  /// In the form of `-XX:DumpLoadedClassList`. Otherwise each run generates a class for each
+  /// lambda.
+  private static void addLambdas(String name, ClassModel model, Set<String> lines) {
+    for (var entry : model.constantPool()) {
+      if (entry instanceof InvokeDynamicEntry call
+          && call.bootstrap().bootstrapMethod().reference().name().equalsString("metafactory")
+          && call.bootstrap().arguments().get(0) instanceof MethodTypeEntry erased
+          && call.bootstrap().arguments().get(1) instanceof MethodHandleEntry body
+          && call.bootstrap().arguments().get(2) instanceof MethodTypeEntry exact) {
+        lines.add(
+            String.join(
+                " ",
+                "@lambda-proxy",
+                name,
+                call.name(),
+                call.type(),
+                erased.descriptor(),
+                "REF_" + MethodHandleInfo.referenceKindToString(body.kind()),
+                body.reference().owner().asInternalName(),
+                body.reference().name(),
+                body.reference().type(),
+                exact.descriptor()));
+      }
+    }
+  }
+}

@@ -1,0 +1,20 @@
+package org.asaman.apps.cli.commands;
+
+import java.util.List;
+import java.util.TreeSet;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import picocli.CommandLine.Option;
+
+/// The options that select everything in a lock file.
+final class AllGroupsAndExtrasOptions {
+  @Option(names = "--all-groups", description = "Take all dependency groups of the lock file.")
+  boolean allGroups;
+
+  @Option(names = "--all-extras", description = "Take all extras of the locked project.")
+  boolean allExtras;
+
+  GroupAndExtraSelection selection(boolean installed, List<String> groups, List<String> extras) {
+    return new GroupAndExtraSelection(
+        installed, new TreeSet<>(groups), new TreeSet<>(extras), allGroups, allExtras);
+  }
+}

@@ -1,0 +1,19 @@
+package org.asaman.apps.cli.commands;
+
+import java.time.Instant;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Reads `--as-of`.
+final class AsOfDateOptionConverter implements ITypeConverter<ExcludeNewerCutoff> {
+  @Override
+  public ExcludeNewerCutoff convert(String text) {
+    ExcludeNewerCutoff asOf =
+        CommonCommandOptions.convert(() -> ExcludeNewerCutoff.parse(text, Instant.now()));
+    if (asOf.instant().isAfter(Instant.now())) {
+      throw new TypeConversionException("'" + text + "' lies in the future");
+    }
+    return asOf;
+  }
+}

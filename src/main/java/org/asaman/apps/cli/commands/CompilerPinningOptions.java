@@ -1,0 +1,54 @@
+package org.asaman.apps.cli.commands;
+
+import java.util.List;
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
+import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/// The options that pin the compilers.
+final class CompilerPinningOptions {
+  @Option(
+      names = "--toolchain",
+      paramLabel = "SPEC",
+      converter = Converter.class,
+      order = CommandHelpFormatter.BUILD,
+      description = "Use compilers from conda-forge, such as gcc=14.2,rust=1.89.")
+  Optional<ToolchainSpec> spec = Optional.empty();
+
+  @Option(
+      names = "--hermetic",
+      order = CommandHelpFormatter.BUILD,
+      description =
+          "Take Python, compilers and libraries from conda-forge, so that every x86-64 Linux builds the same wheels.")
+  boolean hermetic;
+
+  @Option(
+      names = "--platform",
+      paramLabel = "NAME",
+      converter = PlatformConverter.class,
+      order = CommandHelpFormatter.BUILD,
+      description = "Build hermetic wheels for linux-x86_64 or linux-aarch64. May be repeated.")
+  List<LinuxTargetPlatform> platforms = List.of();
+
+  static final class PlatformConverter implements ITypeConverter<LinuxTargetPlatform> {
+    @Override
+    public LinuxTargetPlatform convert(String text) {
+      return CommonCommandOptions.convert(() -> LinuxTargetPlatform.parse(text));
+    }
+  }
+
+  static final class Converter implements ITypeConverter<ToolchainSpec> {
+    @Override
+    public ToolchainSpec convert(String text) {
+      ToolchainSpec spec = CommonCommandOptions.convert(() -> ToolchainSpec.parse(text));
+      if (spec.isHermetic()) {
+        throw new TypeConversionException("to pin Python, use --hermetic with --python");
+      }
+      return spec;
+    }
+  }
+}

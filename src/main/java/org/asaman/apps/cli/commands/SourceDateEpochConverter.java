@@ -1,0 +1,31 @@
+package org.asaman.apps.cli.commands;
+
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
+import org.asaman.engine.service.request.BuildSettings;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Reads `--sde`: seconds since 1970, an ISO date (its beginning in UTC), or an ISO date and time
+/// with its offset.
+public final class SourceDateEpochConverter implements ITypeConverter<Long> {
+  private static final long LATEST =
+      ExcludeNewerCutoff.parse("2107-12-31").instant().getEpochSecond();
+
+  @Override
+  public Long convert(String text) {
+    long seconds = seconds(text);
+    if (seconds < 0 || seconds > LATEST) {
+      throw new TypeConversionException("'" + text + "' is not between 1970 and 2107");
+    }
+    return seconds;
+  }
+
+  private static long seconds(String text) {
+    try {
+      return BuildSettings.parseEpoch(text);
+    } catch (IllegalArgumentException _) {
+      throw new TypeConversionException(
+          "'" + text + "' is neither seconds nor a date like 2024-01-31 or 2024-01-31T12:00:00Z");
+    }
+  }
+}

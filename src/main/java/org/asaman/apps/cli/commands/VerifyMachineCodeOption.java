@@ -1,0 +1,24 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import org.asaman.formats.problem.Hint;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.policy.VerificationPolicy;
+import picocli.CommandLine.Option;
+
+/// `--machine-code`, for the commands that verify published wheels.
+final class VerifyMachineCodeOption {
+  @Option(
+      names = "--machine-code",
+      description =
+          "Prove machine code with the compiler nearest to the publisher's, from conda-forge. Only for x86-64 Linux.")
+  boolean enabled;
+
+  void check(VerificationPolicy policy) {
+    throwUsageIf(
+        !enabled && policy.require() == WheelMatchLevel.EQUIVALENT,
+        "the required result, equivalent, needs a proof of machine code",
+        Hint.of("add --machine-code"));
+  }
+}

@@ -1,0 +1,60 @@
+package org.asaman.apps.cli.commands;
+
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
+
+import java.util.Optional;
+import org.asaman.apps.cli.terminal.CommandHelpFormatter;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.problem.Hint;
+import picocli.CommandLine.Option;
+
+/// What is done to platform wheels after their build: the options of `asaman build` and `asaman
+/// stress` alike.
+final class WheelRepairOptions {
+  @Option(
+      names = "--repair",
+      order = CommandHelpFormatter.BUILD,
+      description =
+          "Copy the system libraries that a wheel needs into it, and set its manylinux or musllinux tag.")
+  boolean repair;
+
+  @Option(
+      names = "--plat",
+      paramLabel = "TAG",
+      order = CommandHelpFormatter.RARE,
+      description =
+          "Require this tag of --repair, such as manylinux_2_28 (default: the one that most systems accept).")
+  Optional<String> platform = Optional.empty();
+
+  @Option(
+      names = "--strip",
+      order = CommandHelpFormatter.RARE,
+      description = "Strip debug information from machine code.")
+  boolean strip;
+
+  WheelRepairSettings repair() {
+    return new WheelRepairSettings(
+        repair ? Optional.of(platform.orElse(WheelRepairSettings.AUTO)) : Optional.empty(), strip);
+  }
+
+  void checkUsage(boolean raw) {
+    String tag = platform.orElse("");
+    OperatingSystem system = OperatingSystem.current();
+    boolean none = repair().equals(WheelRepairSettings.NONE);
+    throwUsageIf(
+        platform.isPresent() && !repair, "--plat is for --repair", Hint.of("add --repair"));
+    throwUsageIf(
+        platform.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
+        "--plat " + tag + " is not a tag of manylinux or musllinux",
+        Hint.of("name one such as manylinux_2_28"));
+    throwUsageIf(
+        !none && system != OperatingSystem.LINUX,
+        "--repair and --strip are for wheels of Linux",
+        Hint.of("leave them out on " + system));
+    throwUsageIf(
+        !none && raw,
+        "--raw and " + (repair ? "--repair" : "--strip") + " cannot be combined",
+        Hint.of("--raw keeps the backend's own bytes"));
+  }
+}

@@ -1,0 +1,194 @@
+package org.asaman.apps.cli.terminal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.apps.report.JsonReportFormatter;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
+import org.asaman.engine.build.output.BuildResult;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Release;
+
+/// What a run of builds came to: the problems, a table, and the same as JSON.
+public record BuildResultPrinter(Console console, boolean quiet, Optional<Path> json) {
+
+  /// Prints and writes the outcomes and gives the exit code.
+  public int of(BuildResult result) {
+    List<Problem> problems =
+        result.outcomes().stream()
+            .flatMap(o ->
+                o instanceof PackageBuildOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
+            .distinct()
+            .toList();
+    problems.forEach(problem -> console.problem(problem));
+    if (!quiet) {
+      table(result.interpreterResults());
+      summarize(result.outcomes());
+    }
+    json.ifPresent(file -> write(result, file));
+    for (Problem problem : problems) {
+      if (problem.rootCause() instanceof Problem.Bug bug) {
+        throw bug.cause(); // with all else said, it is reported as one
+      }
+    }
+    return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private void summarize(List<PackageBuildOutcome> outcomes) {
+    outcomes.stream()
+        .flatMap(one ->
+            switch (one) {
+              case PackageBuildOutcome.Wheel wheel ->
+                  lacks(wheel)
+                      .map(paths ->
+                          wheel.subject()
+                              + " lacks files of its published wheel: "
+                              + ProblemFormatter.abbreviateList(paths, 3))
+                      .stream();
+              case PackageBuildOutcome.Published wheel ->
+                  Stream.of(wheel.subject() + " is the published wheel, not built from source");
+              case PackageBuildOutcome.Failed _ -> Stream.empty();
+            })
+        .distinct()
+        .forEach(console::line);
+  }
+
+  private static Optional<List<String>> lacks(PackageBuildOutcome.Wheel wheel) {
+    return wheel.checks().lacks().filter(paths -> !paths.isEmpty());
+  }
+
+  /// The interpreters are named where there are several.
+  private void table(List<BuildResult.InterpreterResult> runs) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("PYTHON", "PACKAGE", "VERSION", "WHEEL", "SHA256", "TIME", "RESULT"));
+    for (BuildResult.InterpreterResult run : runs) {
+      run.outcomes().forEach(outcome -> rows.add(row(run.interpreter().version(), outcome)));
+    }
+    if (runs.size() < 2) {
+      rows.replaceAll(row -> row.subList(1, row.size()));
+    }
+    console.table(rows);
+  }
+
+  private static List<String> row(String python, PackageBuildOutcome outcome) {
+    return switch (outcome) {
+      case PackageBuildOutcome.Wheel wheel ->
+          List.of(
+              python,
+              wheel.name(),
+              wheel.version(),
+              String.valueOf(wheel.file().getFileName()),
+              wheel.digest().hash().substring(0, 12),
+              LiveProgressDisplay.time(wheel.time().toNanos()),
+              (wheel.cached() ? "cached" : "built")
+                  + lacks(wheel)
+                      .map(paths -> ", lacks " + ProblemFormatter.pluralize(paths.size(), "file"))
+                      .orElse("")
+                  + wheel
+                      .checks()
+                      .load()
+                      .map(load ->
+                          switch (load.status()) {
+                            case LOADS -> "";
+                            case NOT_TRIED -> ", not tried";
+                            case FAILS -> ", does not load";
+                          })
+                      .orElse(""));
+      case PackageBuildOutcome.Published(
+              Release release,
+              Path file,
+              Digest digest,
+              Duration time) ->
+          List.of(
+              python,
+              release.name().value(),
+              release.version().toString(),
+              String.valueOf(file.getFileName()),
+              digest.hash().substring(0, 12),
+              LiveProgressDisplay.time(time.toNanos()),
+              "published");
+      case PackageBuildOutcome.Failed failed -> {
+        String[] words = failed.subject().split(" ", 2);
+        yield List.of(
+            python,
+            words[0],
+            words.length > 1 ? words[1] : "",
+            "",
+            "",
+            LiveProgressDisplay.time(failed.time().toNanos()),
+            "failed");
+      }
+    };
+  }
+
+  private void write(BuildResult result, Path file) {
+    List<Map<String, Object>> wheels =
+        result.interpreterResults().stream()
+            .flatMap(run -> run.outcomes().stream().map(outcome -> entry(run, outcome)))
+            .toList();
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("schema", "asaman/build/1");
+    document.put("wheels", wheels);
+    ReportFileWriter.writeJson(console, file, JsonReportFormatter.text(document));
+  }
+
+  private static Map<String, Object> entry(
+      BuildResult.InterpreterResult run, PackageBuildOutcome outcome) {
+    Map<String, Object> entry = new LinkedHashMap<>();
+    switch (outcome) {
+      case PackageBuildOutcome.Wheel wheel -> {
+        entry.put("name", wheel.name());
+        entry.put("version", wheel.version());
+        entry.put("result", wheel.cached() ? "cached" : "built");
+        describe(entry, wheel.file(), wheel.digest());
+        wheel.checks().lacks().ifPresent(paths -> entry.put("lacks", paths));
+        entry.put("lacks-libraries", wheel.checks().lacksLibraries());
+        entry.put("copied", wheel.checks().copied());
+        wheel.checks().load().ifPresent(load -> describe(entry, load));
+      }
+      case PackageBuildOutcome.Published wheel -> {
+        entry.put("name", wheel.release().name().value());
+        entry.put("version", wheel.release().version().toString());
+        entry.put("result", "published");
+        describe(entry, wheel.file(), wheel.digest());
+      }
+      case PackageBuildOutcome.Failed failed -> {
+        entry.put("subject", failed.subject());
+        entry.put("result", "failed");
+        entry.put("problem", ProblemFormatter.lines(failed.problem()));
+        failed.load().ifPresent(load -> describe(entry, load));
+      }
+    }
+    entry.put("python", run.interpreter().version());
+    entry.put("seconds", outcome.time().toMillis() / 1000.0);
+    return entry;
+  }
+
+  private static void describe(Map<String, Object> entry, Path wheel, Digest digest) {
+    entry.put("filename", String.valueOf(wheel.getFileName()));
+    entry.put("sha256", digest.hash());
+    entry.put("size", digest.size());
+  }
+
+  private static void describe(Map<String, Object> entry, WheelLoadResult load) {
+    entry.put(
+        "load",
+        new TreeMap<>(
+            Map.of(
+                "status",
+                load.status().jsonName(),
+                "reason",
+                load.reason(),
+                "imported",
+                load.imported())));
+  }
+}

@@ -1,0 +1,73 @@
+package org.asaman.apps.cli.terminal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Breaks long lines between words. With a width of 0, which a file or a pipe has, they stay whole.
+final class LineWrapper {
+  /// A span in backticks, or a command that a message names, to the end of its clause.
+  private static final Pattern COMMAND =
+      Pattern.compile(
+          "[^ `]*+`[^`]{1,500}+`|\\b(asaman|uv|git) [a-z]+ (?:(?![,;] )[^`]){1,500}(?<! )");
+
+  private static final Pattern LABEL = Pattern.compile(" *+([a-z]++:|\\|)");
+
+  private static final Pattern WORD = Pattern.compile(" *+[^ ]++");
+
+  private LineWrapper() {}
+
+  /// Later lines are indented. A command stays on one line if it fits on one, so that it can be
+  /// copied.
+  static List<String> prose(String line, int width) {
+    if (width <= 0 || line.length() <= width) {
+      return List.of(line);
+    }
+    String text = line.stripTrailing();
+    String indent = text.replaceFirst("^( *+(\\| )?).*", "$1") + "  ";
+    List<String> pieces = new ArrayList<>();
+    Matcher word = WORD.matcher(text);
+    for (int at = 0; word.find(at); at += pieces.getLast().length()) {
+      Matcher command =
+          COMMAND.matcher(text).region(word.end() - word.group().strip().length(), text.length());
+      boolean whole = command.lookingAt() && indent.length() + command.group().length() < width;
+      if (whole) {
+        boolean _ = word.find(command.end() - 1); // its last word ends with the comma
+      }
+      pieces.add(text.substring(at, word.end()));
+    }
+    // A path that fits on no line stays beside its label.
+    if (pieces.size() > 1
+        && LABEL.matcher(pieces.getFirst()).matches()
+        && indent.length() + pieces.get(1).strip().length() > width) {
+      String label = pieces.removeFirst();
+      pieces.set(0, label + pieces.getFirst());
+    }
+    return fill(pieces, width, indent, "");
+  }
+
+  /// A command for a shell, with a backslash where it goes on.
+  ///
+  /// @param parts each stays on one line
+  static List<String> command(List<String> parts, int width) {
+    List<String> pieces = new ArrayList<>(parts.stream().map(" "::concat).toList());
+    pieces.set(0, " " + pieces.getFirst());
+    return fill(pieces, width <= 0 ? Integer.MAX_VALUE : width - 2, "    ", " \\");
+  }
+
+  static List<String> fill(List<String> pieces, int width, String indent, String end) {
+    List<String> lines = new ArrayList<>();
+    StringBuilder line = new StringBuilder();
+    for (String piece : pieces) {
+      if (!line.isEmpty() && line.length() + piece.length() > width) {
+        lines.add(line + end);
+        line = new StringBuilder(indent).append(piece.stripLeading());
+      } else {
+        line.append(piece);
+      }
+    }
+    lines.add(line.toString());
+    return lines;
+  }
+}

@@ -1,0 +1,90 @@
+package org.asaman.apps.cli.terminal;
+
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.formats.problem.Message;
+import org.asaman.formats.problem.ProblemFormatter;
+
+/// Shows events while a command runs; closing it leaves the screen as lines only.
+public interface ProgressDisplay extends ProgressListener, AutoCloseable {
+
+  @Override
+  default void close() {}
+
+  /// The same without a line for each thing that is done or downloaded.
+  default void count(ProgressEvent event) {
+    if (!(event instanceof ProgressEvent.Finished || event instanceof ProgressEvent.Download)) {
+      onEvent(event);
+    }
+  }
+
+  /// What suits the user's screen.
+  static ProgressDisplay of(Console console, boolean quiet, boolean verbose) {
+    if (quiet) {
+      return _ -> {};
+    }
+    return LiveProgressDisplay.terminal(console)
+        .<ProgressDisplay>map(
+            terminal -> new LiveProgressDisplay(terminal, console.allowsColours(), verbose))
+        .orElseGet(() -> plain(console, verbose));
+  }
+
+  /// Progress for output that is no terminal.
+  static ProgressDisplay plain(Console console, boolean verbose) {
+    return new PlainTextProgressDisplay(console, verbose);
+  }
+
+  /// Prints an event for a command that has no progress display.
+  static void print(ProgressEvent event, Console console) {
+    print(event, console.messagePrinter(), /* verbose= */ false);
+  }
+
+  /// Prints the lines of an event that stay on the screen. An event that only moves a row has none.
+  static void print(ProgressEvent event, MessagePrinter printer, boolean verbose) {
+    switch (event) {
+      case ProgressEvent.Overview(String text) -> printer.status(text);
+      case ProgressEvent.VerboseMessage(ProgressEvent message) when verbose ->
+          print(message, printer, verbose);
+      case ProgressEvent.Download(String file, long received, long size)
+          when received == 0 && (verbose || size >= 10_000_000) ->
+          printer.note(
+              Message.of(
+                  "downloading " + file + " (" + ProblemFormatter.formatMegabytes(size) + ")"));
+      case ProgressEvent.Phase(String subject, String phase) when verbose ->
+          printer.status(phase + "  " + subject);
+      case ProgressEvent.Finished finished -> printFinished(finished, printer);
+      case ProgressEvent.Note(Message message) -> printer.note(message);
+      case ProgressEvent.WheelReplaced(String fileName) ->
+          printer.note(
+              Message.of(
+                  fileName
+                      + " had different content, such as from other pins or another Python; it is replaced"));
+      case ProgressEvent.Warning(Message message) -> printer.warning(message);
+      default -> {}
+    }
+  }
+
+  private static void printFinished(ProgressEvent.Finished finished, MessagePrinter printer) {
+    String line =
+        switch (finished.outcome()) {
+          case BUILT -> ("built   " + finished.subject() + "  " + finished.detail()).strip();
+          case CACHED -> ("cached  " + finished.subject() + "  " + finished.detail()).strip();
+          case FETCHED -> "fetched " + finished.detail();
+          case LOCKED -> "locked  " + finished.subject();
+          case REPRODUCIBLE -> word(finished, "same") + finished.subject();
+          case DIFFERENT -> ("differs " + finished.subject() + "  " + finished.detail()).strip();
+          case FAILED -> word(finished, "failed") + finished.subject();
+        };
+    String style =
+        switch (finished.outcome()) {
+          case BUILT, LOCKED, FETCHED, REPRODUCIBLE -> "green";
+          case CACHED -> "cyan";
+          case DIFFERENT, FAILED -> "bold,red";
+        };
+    printer.status(line, style);
+  }
+
+  private static String word(ProgressEvent.Finished finished, String usual) {
+    return String.format("%-7s ", finished.detail().isEmpty() ? usual : finished.detail());
+  }
+}

@@ -1,0 +1,106 @@
+package org.asaman.apps.report;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.proof.compare.ArchiveComparisonResult;
+import org.asaman.proof.compare.BuildInputDifference;
+import org.asaman.proof.stress.NondeterminismFinding;
+import org.asaman.proof.stress.NondeterminismFindingFormatter;
+import org.asaman.proof.stress.WheelReproducibilityResult;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Reports as JSON: comparisons and verdicts. `program` is the name and version, such as `asaman
+/// 1.0.0`; every document ends with a line end.
+public final class JsonReportFormatter {
+  /// So many differences are told of one cause.
+  private static final int MAX_DIFFERENCES = 100;
+
+  /// Records are written with their own fields, in their own order.
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+          .build();
+
+  private JsonReportFormatter() {}
+
+  static Map<String, Object> document(String schema, String program) {
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("schema", schema);
+    document.put("program", program);
+    return document;
+  }
+
+  public static String text(Object document) {
+    return JSON.writeValueAsString(document) + "\n";
+  }
+
+  /// The same JSON, with escapes in place of the characters that a pattern matches.
+  public static String escaped(String json, Pattern characters) {
+    return characters
+        .matcher(json)
+        .replaceAll(found ->
+            found.group().chars().mapToObj("\\\\u%04x"::formatted).collect(Collectors.joining()));
+  }
+
+  /// A comparison, and the inputs in which the two builds differ.
+  public static String comparison(
+      String program, ArchiveComparisonResult comparison, List<BuildInputDifference> inputs) {
+    Map<String, Object> document = document("asaman/diff/1", program);
+    document.put("left", new Side(comparison.left(), comparison.leftDigest()));
+    document.put("right", new Side(comparison.right(), comparison.rightDigest()));
+    document.put("grade", comparison.grade());
+    document.put("inputs", inputs);
+    document.put("differences", comparison.differences());
+    return text(document);
+  }
+
+  private record Side(String file, String sha256, long size) {
+    Side(String file, Digest digest) {
+      this(file, digest.hash(), digest.size());
+    }
+  }
+
+  public static String verdicts(String program, List<WheelReproducibilityResult> verdicts) {
+    Map<String, Object> document = document("asaman/stress/1", program);
+    document.put("wheels", verdicts.stream().map(JsonReportFormatter::verdict).toList());
+    return text(document);
+  }
+
+  private static Map<String, Object> verdict(WheelReproducibilityResult verdict) {
+    Map<String, Object> wheel = new LinkedHashMap<>();
+    wheel.put("name", verdict.name());
+    wheel.put("version", verdict.version());
+    wheel.put("filename", verdict.filename());
+    wheel.put("sha256", verdict.sha256());
+    wheel.put("verdict", verdict.result());
+    wheel.put("rebuilds", verdict.rebuilds());
+    wheel.put("causes", verdict.causes().stream().map(JsonReportFormatter::finding).toList());
+    wheel.put("naked-tried", verdict.naked().isPresent());
+    wheel.put(
+        "naked",
+        verdict.naked().orElse(List.of()).stream().map(JsonReportFormatter::finding).toList());
+    wheel.put("notes", verdict.notes());
+    verdict.problem().ifPresent(problem -> wheel.put("problem", ProblemFormatter.lines(problem)));
+    wheel.put("seconds", verdict.time().toMillis() / 1000.0);
+    return wheel;
+  }
+
+  private static Map<String, Object> finding(NondeterminismFinding finding) {
+    Map<String, Object> cause = new LinkedHashMap<>();
+    cause.put("cause", finding.influence());
+    cause.put("variations", finding.variations());
+    cause.put("members", finding.members());
+    cause.put("detail", NondeterminismFindingFormatter.detail(finding));
+    cause.put("hint", NondeterminismFindingFormatter.hint(finding).oneLine());
+    cause.put("differences", finding.differences().stream().limit(MAX_DIFFERENCES).toList());
+    return cause;
+  }
+}

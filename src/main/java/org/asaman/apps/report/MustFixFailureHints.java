@@ -1,0 +1,65 @@
+package org.asaman.apps.report;
+
+import java.util.List;
+import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelVerificationResult;
+
+/// Says what to do about the failures that nobody can accept.
+public final class MustFixFailureHints {
+  private MustFixFailureHints() {}
+
+  /// A line for each.
+  public static List<String> of(VerificationReport report) {
+    return report.failures().stream()
+        .filter(group -> group.decision().review().open().isEmpty())
+        .map(group -> "cannot accept " + group.subject() + ": " + advice(group))
+        .distinct()
+        .toList();
+  }
+
+  private static String advice(WheelsWithSameFindings group) {
+    WheelVerificationResult wheel = group.first();
+    if (wheel.has(MismatchOrFailureCause.NOT_IN_PLAN)
+        && wheel.result() == WheelMatchLevel.UNKNOWN
+        && VerificationResultCounts.isStray(wheel)) {
+      return "it is outdated; run asaman sync";
+    }
+    if (wheel.has(MismatchOrFailureCause.CHANGED)
+        || wheel.has(MismatchOrFailureCause.NOT_IN_PLAN)) {
+      return "your files do not give it; find out who changed it, and restore or delete it";
+    }
+    if (wheel.isAltered() || VerificationResultCounts.isStray(wheel)) {
+      return "its files are not the published ones; download or install it again, and check the hashes in your lock";
+    }
+    if (wheel.has(MismatchOrFailureCause.OTHER_INPUTS)) {
+      return "it was not built from your inputs; build it again with asaman sync or asaman build";
+    }
+    if (wheel.has(MismatchOrFailureCause.QUARANTINED)) {
+      return "the index has quarantined it; remove it from your dependencies";
+    }
+    if (wheel.has(MismatchOrFailureCause.NO_ANSWER)
+        || group.repository().filter(GitRepositoryCheckResult::isTemporary).isPresent()) {
+      return "a host or a tool did not answer; check the network, and run again";
+    }
+    if (group.isUnconfirmed()
+        || wheel.votes().filter(votes -> !votes.objections().isEmpty()).isPresent()) {
+      return "the builders that you trust do not confirm it; ask them to sign it, or change [tool.asaman.trust]";
+    }
+    if (wheel.attempt().inputs().isPresent() && wheel.has(MismatchOrFailureCause.NOT_IN_INDEX)) {
+      return "no index has one of its inputs; name the folder that has it with --find-links";
+    }
+    if (wheel.artifact().release().isEmpty()) {
+      return "it names no release; pin it as NAME==VERSION, or remove it";
+    }
+    String first =
+        wheel.has(MismatchOrFailureCause.NOT_IN_INDEX)
+            ? "no index has its file; configure its index, lock again"
+            : wheel.has(MismatchOrFailureCause.OLD_PYTHON)
+                ? "its build needs an older Python; install one, run asaman verify --quick"
+                : "its files could not be compared; choose another version";
+    return "%s, or add { package = \"%s\", result = \"%s\", reason = \"WHY\" } to allow in [tool.asaman.verify]"
+        .formatted(first, wheel.subject().replace(" ", "=="), group.word());
+  }
+}

@@ -1,0 +1,64 @@
+package org.asaman.apps.report;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.model.QuickCheckResult;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.policy.PolicyDecisionStatus;
+import org.asaman.proof.policy.VerificationRunResult;
+import org.asaman.proof.policy.WheelWithPolicyDecisions;
+
+/// The figures of a run. A missing sdist, a release without a wheel and the stray files of an
+/// environment are no wheels.
+///
+/// @param results how many wheels have each result
+/// @param screened how many were not rebuilt, and only screened
+/// @param byRelease how many results each release has, whether of wheels or not
+public record VerificationResultCounts(
+    long wheels,
+    long failing,
+    long screened,
+    Map<VerificationResultLabel, Long> results,
+    @JsonIgnore Map<String, Long> byRelease) {
+  static VerificationResultCounts of(VerificationRunResult run) {
+    List<WheelWithPolicyDecisions> wheels =
+        run.entries().stream().filter(VerificationResultCounts::isWheel).toList();
+    Map<VerificationResultLabel, Long> results = new EnumMap<>(VerificationResultLabel.class);
+    wheels.forEach(wheel -> results.merge(wheel.result().outcome().word(), 1L, Long::sum));
+    return new VerificationResultCounts(
+        wheels.size(),
+        wheels.stream().filter(WheelWithPolicyDecisions::fails).count(),
+        wheels.stream()
+            .filter(wheel -> wheel.result().outcome() instanceof QuickCheckResult)
+            .count(),
+        results,
+        run.results().stream()
+            .collect(
+                Collectors.groupingBy(WheelVerificationResult::subject, Collectors.counting())));
+  }
+
+  long with(VerificationResultLabel result) {
+    return results.getOrDefault(result, 0L);
+  }
+
+  static boolean isWheel(WheelWithPolicyDecisions entry) {
+    return entry.wheel().ruling() != PolicyDecisionStatus.NOT_COUNTED
+        && !DistributionFileId.isSdist(entry.result().artifact().filename())
+        && !isStray(entry.result());
+  }
+
+  /// Whether it stands for a generated file, or for installed files that belong to no package.
+  static boolean isStray(WheelVerificationResult entry) {
+    return (entry.result() == WheelMatchLevel.DIFFERS
+            || entry.isAltered()
+            || entry.has(MismatchOrFailureCause.NOT_IN_PLAN))
+        && entry.artifact().version().isEmpty();
+  }
+}

@@ -1,0 +1,43 @@
+package org.asaman.apps.serve;
+
+import org.asaman.formats.resource.ClasspathResources;
+import org.flywaydb.core.api.MigrationVersion;
+import org.flywaydb.core.api.migration.Context;
+import org.flywaydb.core.api.migration.JavaMigration;
+import org.jdbi.v3.core.Jdbi;
+
+/// A step of the database from one version to the next: a file of `db/`. Flyway itself looks for
+/// such files only in folders and jars, and the installed program has neither.
+record DatabaseMigration(int number, String name) implements JavaMigration {
+  @Override
+  public MigrationVersion getVersion() {
+    return MigrationVersion.fromVersion("" + number);
+  }
+
+  @Override
+  public String getDescription() {
+    return name;
+  }
+
+  @Override
+  public Integer getChecksum() {
+    return text().hashCode();
+  }
+
+  @Override
+  public boolean canExecuteInTransaction() {
+    return true;
+  }
+
+  private String text() {
+    return ClasspathResources.text("apps/serve/db/%d-%s.sql".formatted(number, name));
+  }
+
+  @Override
+  public void migrate(Context context) {
+    Jdbi.create(context.getConnection())
+        .useHandle(handle -> {
+          int[] _ = handle.createScript(text()).execute();
+        });
+  }
+}

@@ -1,0 +1,32 @@
+package org.asaman.apps.serve;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.model.DependencyToVerify;
+import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.model.WheelVerificationResult;
+
+/// The work that a server hands to the verifier and the build engine.
+public interface ServerJobExecutor {
+  /// What installers on this system install for.
+  Version python();
+
+  /// The wheels that an installer on this system could take, or the source distribution.
+  List<DistributionFile> choose(DependencyToVerify dependency);
+
+  WheelVerificationResult verify(WheelVerificationRow wheel) throws InterruptedException;
+
+  /// Builds the wheel of a source distribution.
+  ///
+  /// @param folder where the wheel goes
+  Path build(WheelVerificationRow source, Path folder) throws InterruptedException;
+
+  /// Compares a source distribution with its repository, if the policy asks for that.
+  default Optional<GitRepositoryCheckResult> compare(WheelVerificationRow source)
+      throws InterruptedException {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,84 @@
+package org.asaman.apps.serve;
+
+import io.helidon.common.tls.Tls;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Hint;
+
+/// A certificate with those that vouch for it, and its key, in one PEM file or in two.
+record TlsCertificateAndKeyFiles(Path certificate, Path key) {
+  private static final Pattern BLOCK =
+      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+
+  Tls tls() {
+    List<X509Certificate> chain = chain();
+    if (chain.isEmpty()) {
+      throw AsamanException.badFile(certificate, "holds no certificate", Hint.of("use a PEM file"));
+    }
+    return Tls.builder().privateKey(secret()).privateKeyCertChain(chain).build();
+  }
+
+  private List<X509Certificate> chain() {
+    String text =
+        blocks(certificate)
+            .filter(block -> block.group(1).equals("CERTIFICATE"))
+            .map(MatchResult::group)
+            .collect(Collectors.joining("\n"));
+    try {
+      return CertificateFactory.getInstance("X.509")
+          .generateCertificates(new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)))
+          .stream()
+          .map(X509Certificate.class::cast)
+          .toList();
+    } catch (GeneralSecurityException _) {
+      throw AsamanException.badFile(
+          certificate, "holds a broken certificate", Hint.of("use a PEM file"));
+    }
+  }
+
+  private PrivateKey secret() {
+    MatchResult block =
+        blocks(key)
+            .filter(one -> one.group(1).endsWith("PRIVATE KEY"))
+            .findFirst()
+            .orElseThrow(() ->
+                AsamanException.badFile(
+                    key, "holds no private key", Hint.of("name its file with --tls-key")));
+    if (block.group(1).equals("PRIVATE KEY")) {
+      byte[] encoded = Base64.getMimeDecoder().decode(block.group(2).strip());
+      for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
+        try {
+          return KeyFactory.getInstance(algorithm)
+              .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+        } catch (GeneralSecurityException _) {
+          // It is of another kind.
+        }
+      }
+    }
+    throw AsamanException.badFile(
+        key,
+        "holds a key in a form that asaman does not read",
+        Hint.of("convert it: openssl pkcs8 -topk8 -nodes -in " + key + " -out new.key"));
+  }
+
+  private static Stream<MatchResult> blocks(Path file) {
+    return ExceptionTranslator.read(
+        file, () -> BLOCK.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).results());
+  }
+}

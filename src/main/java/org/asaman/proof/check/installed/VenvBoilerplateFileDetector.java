@@ -1,0 +1,72 @@
+package org.asaman.proof.check.installed;
+
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.asaman.formats.project.PathCanonicalizer;
+import org.asaman.proof.rules.NeverLoadedFileDetector;
+import org.asaman.proof.tree.ArchiveMemberPaths;
+import org.asaman.proof.tree.DiskFileTree;
+
+/// Recognises what venv, virtualenv, uv and file managers put into an environment.
+record VenvBoilerplateFileDetector(VirtualEnvironment environment) {
+  /// What virtualenv puts there: `_virtualenv.pth`, and `_virtualenv.py` of its releases from 20.0
+  /// on.
+  private static final Set<String> OF_VIRTUALENV =
+      Set.of(
+          "69ac3d8f27e679c81b94ab30b3b56e9cd138219b1ba94a1fa3606d5a76a1433d",
+          "684b8c07932ba4a84ac2e5ae9afe49ef04e92bac3d8d4191d455cf09d093e5fc",
+          "6cf30c56faf2a55228914dbbd17f8088ed371ebb08f5e7fa6fd931f913fcaf1d", // of uv
+          "ee52b2e2e720a40885a6b4b90c40e28e5c70e550af74d5efd169eaa5db2a6f6f", // of uv 0.1.45
+          "e3e10c8a19a62a49928c139b8e6824eac92dcdda7639953bcd10921011cbbdff", // of uv 0.4.0
+          "ce57d5e0d9b5d7356cb42da7450ba8f9359bdf693e335f4c921626943c77e64d",
+          "c9199315871b11b12df226f890a38e66e63191e1adbfb11a66e6861151b33fca",
+          "0aeb86546345c1d0fada097536e35525714d5cdbcc2d8eb3f9912a955044fcff",
+          "0f20351ea7e90039c46d3fabdef991f28b1e3ff33eb13ee6f0d5cd21ea0e8b14",
+          "bec6155ff7bfc88f8e79e481f27fd7ee0a3b40eeca9bfeb41f4c4b997b2f8100");
+
+  /// The last ones are the hooks of virtualenvwrapper.
+  private static final Pattern ACTIVATION =
+      Pattern.compile(
+          "(de)?activate(\\.(bat|csh|fish|nu|ps1|xsh))?|Activate\\.ps1|activate_this\\.py|pydoc\\.bat|(pre|post)(de)?activate|get_env_details");
+
+  private static final Set<String> AT_TOP =
+      Set.of(
+          VirtualEnvironment.CONFIG,
+          VirtualEnvironment.MANIFEST,
+          ".gitignore",
+          ".lock",
+          "CACHEDIR.TAG");
+
+  /// Whether a file is part of the environment's layout, and adds no unknown code.
+  boolean isLayout(String path) {
+    DiskFileTree files = environment.files();
+    if (!files.isRegular(path)) {
+      return path.equals("lib64")
+          && PathCanonicalizer.of(files.file(path)).equals(environment.realRoot().resolve("lib"));
+    }
+    String name = environment.siteOf(path).map(site -> path.substring(site.length())).orElse("");
+    // virtualenv also leaves an empty file for each package that it installs itself.
+    return AT_TOP.contains(path)
+        || (name.matches("_virtualenv\\.(py|pth)")
+            && OF_VIRTUALENV.contains(files.fingerprint(path).sha256()))
+        || (name.matches("[^/]+\\.virtualenv") && files.content(path, 0).isPresent());
+  }
+
+  boolean isActivationScript(String path) {
+    return ArchiveMemberPaths.folder(path).equals(VirtualEnvironment.bin())
+        && environment.files().isRegular(path)
+        && ACTIVATION.matcher(ArchiveMemberPaths.name(path)).matches();
+  }
+
+  /// Whether a file manager left it. Whatever reads all files with one suffix reads `._a.txt` too.
+  boolean isLitter(String path) {
+    String name = ArchiveMemberPaths.name(path);
+    return NeverLoadedFileDetector.hasLitterName(name)
+        && (!name.startsWith("._") || name.endsWith(".py"))
+        && environment
+            .files()
+            .content(path)
+            .filter(content -> NeverLoadedFileDetector.hasLitterContent(name, content))
+            .isPresent();
+  }
+}

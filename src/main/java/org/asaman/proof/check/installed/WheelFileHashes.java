@@ -1,0 +1,32 @@
+package org.asaman.proof.check.installed;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.EntryPoints;
+import org.asaman.proof.tree.WheelFileTree;
+
+/// A wheel as one pass over its archive shows it. Its `RECORD` is only a claim, and is not used.
+///
+/// @param sha256 the hash of each file, by its path in the wheel
+/// @param entryPoints the text of `entry_points.txt`, if it has one
+public record WheelFileHashes(Path file, SortedMap<String, String> sha256, String entryPoints) {
+  public static WheelFileHashes read(Release release, Path file) {
+    try (WheelFileTree wheel = open(file)) {
+      SortedMap<String, String> sha256 = new TreeMap<>();
+      wheel.paths().forEach(member -> sha256.put(member, wheel.fingerprint(member).sha256()));
+      return new WheelFileHashes(
+          file, sha256, wheel.text(wheel.infoFolder(release) + "entry_points.txt"));
+    }
+  }
+
+  static WheelFileTree open(Path file) {
+    return new WheelFileTree(String.valueOf(file.getFileName()), file);
+  }
+
+  List<EntryPointScript> launchers(VirtualEnvironment environment) {
+    return EntryPointScript.of(EntryPoints.parseLeniently(entryPoints), environment.python());
+  }
+}

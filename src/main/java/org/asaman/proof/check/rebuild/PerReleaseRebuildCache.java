@@ -1,0 +1,14 @@
+package org.asaman.proof.check.rebuild;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.source.sdist.SdistFileListing;
+import org.asaman.formats.digest.Digest;
+
+/// The builds of one release so far, which its other wheels may match too.
+public final class PerReleaseRebuildCache {
+  final List<RebuildRecipeWithResult> built = new ArrayList<>();
+  final Map<Digest, SdistFileListing> listings = new HashMap<>();
+}

@@ -1,9 +1,0 @@
-package org.asaman.proof.check.rebuild;
-
-import java.util.List;
-import org.asaman.proof.recipe.Recipe;
-
-/// One recipe with what it gave.
-///
-/// @param leftOut the tools that the wheel names, and that it was built without
-record Rebuild(Recipe recipe, Judged judged, List<String> leftOut) {}

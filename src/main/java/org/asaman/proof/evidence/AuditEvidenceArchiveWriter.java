@@ -1,0 +1,134 @@
+package org.asaman.proof.evidence;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.formats.archive.CanonicalZipWriter;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.PortablePath;
+import org.asaman.formats.resource.ClasspathResources;
+
+/// One file with all that somebody else needs to check the wheels of an application: a bill of
+/// materials, statements on each wheel, and the source distributions.
+public final class AuditEvidenceArchiveWriter {
+  private static final String SIGNED =
+      """
+      SHA256SUMS is signed. Get the public key from who gave you this archive, in another way than
+      this one, and compare it with the one in evidence/keys. Then run:
+
+          openssl pkeyutl -verify -pubin -inkey evidence/keys/KEY.pem -rawin \\
+              -in SHA256SUMS -sigfile SHA256SUMS.sig
+
+      The pages in evidence/ have a command for the statements on each wheel.\
+      """;
+
+  private final SortedMap<String, CanonicalZipWriter.Content> members = new TreeMap<>();
+  private final List<SbomWheelWithBuildInputs> wheels = new ArrayList<>();
+  private final Source source;
+  private final DiskCacheStore store;
+  private final Path folder;
+  private final AttestationAuthor author;
+
+  /// Where files come from that are named by their hashes.
+  public interface Source {
+    /// Empty if the file cannot be downloaded.
+    Optional<Path> file(String project, String name, String sha256, Optional<URI> url);
+  }
+
+  public AuditEvidenceArchiveWriter(DiskCacheStore store, Source source, AttestationAuthor author) {
+    this.store = store;
+    this.source = source;
+    this.author = author;
+    this.folder = store.createTempFolder("evidence");
+  }
+
+  /// Where the statements on the wheels are put.
+  public AttestationFolder statements() {
+    return new AttestationFolder(folder, author);
+  }
+
+  public void add(String name, String text) {
+    members.put(name, CanonicalZipWriter.Content.of(text.getBytes(UTF_8)));
+  }
+
+  /// Adds a wheel, with its source distribution if that is known.
+  public void add(SbomWheelWithBuildInputs shipped, String filename) {
+    wheels.add(shipped);
+    shipped
+        .wheel()
+        .file()
+        .ifPresent(file -> members.put("wheels/" + filename, () -> Files.newInputStream(file)));
+    shipped
+        .sdist()
+        .ifPresent(sdist ->
+            source
+                .file(shipped.wheel().name(), sdist.filename(), sdist.sha256(), sdist.url())
+                .ifPresent(file ->
+                    members.put("sources/" + sdist.filename(), () -> Files.newInputStream(file))));
+  }
+
+  /// Writes the archive; the same content gives the same bytes.
+  ///
+  /// @param results a line for each wheel
+  public void write(Path target, List<String> results, long epochSecond)
+      throws InterruptedException {
+    try (Stream<Path> statements = Files.walk(folder)) {
+      statements
+          .filter(Files::isRegularFile)
+          .forEach(file ->
+              members.put(
+                  "evidence/" + PortablePath.relativize(folder, file),
+                  () -> Files.newInputStream(file)));
+      add(
+          "bom.cdx.json",
+          new CycloneDxSbomGenerator(
+                  CycloneDxSbomGenerator.Application.in(Path.of(""), "application"), wheels)
+              .text(author.version(), Optional.of(author.time())));
+      add(
+          "README.txt",
+          ClasspathResources.text("proof/evidence/readme.txt")
+              .formatted(
+                  results.stream().map(line -> "    " + line).collect(Collectors.joining("\n")),
+                  author.key().isPresent()
+                      ? SIGNED.replace("KEY.pem", author.name() + ".pem")
+                      : "This archive is not signed."));
+      StringBuilder sums = new StringBuilder();
+      for (var member : members.entrySet()) {
+        try (InputStream in = member.getValue().open()) {
+          String hash = Digest.copyAndHash(in, java.io.OutputStream.nullOutputStream()).hash();
+          sums.append(hash + "  " + member.getKey() + "\n");
+        }
+      }
+      add("SHA256SUMS", sums.toString());
+      author
+          .key()
+          .ifPresent(key -> {
+            byte[] signature = key.sign(sums.toString().getBytes(UTF_8));
+            members.put("SHA256SUMS.sig", CanonicalZipWriter.Content.of(signature));
+          });
+      List<CanonicalZipWriter.Item> items = new ArrayList<>();
+      members.forEach((name, content) -> items.add(new CanonicalZipWriter.Item(name, content)));
+      Path whole = store.createTempFolder("archive").resolve("evidence.zip");
+      CanonicalZipWriter.write(whole, items, epochSecond);
+      AtomicFile.write(target, out -> Files.copy(whole, out));
+    } catch (IOException e) {
+      throw AsamanException.badFile(
+          target, "cannot be written", e, Hint.of("name another file with -o"));
+    }
+  }
+}

@@ -1,0 +1,12 @@
+package org.asaman.proof.evidence;
+
+import org.asaman.formats.resource.ClasspathResources;
+
+/// The colours, type and header that reports, the server and evidence pages share.
+public final class SharedHtmlStylesheet {
+  private SharedHtmlStylesheet() {}
+
+  public static String css() {
+    return ClasspathResources.text("proof/evidence/base.css");
+  }
+}

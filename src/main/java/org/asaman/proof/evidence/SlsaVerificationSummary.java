@@ -1,0 +1,70 @@
+package org.asaman.proof.evidence;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.sbom.SbomComponent;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.model.TrustedBuilderVotes;
+import org.asaman.proof.model.WheelMatchLevel;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Says that a published wheel matches its source distribution, as a SLSA Verification Summary:
+/// only such a wheel is ever the subject of one.
+final class SlsaVerificationSummary {
+  static final String WORD = "summary";
+  static final String TYPE = "https://slsa.dev/verification_summary/v1";
+
+  /// SLSA's word for what independent builders got alike.
+  private static final String REPRODUCED = "SLSA_BUILD_REPRODUCED";
+
+  private SlsaVerificationSummary() {}
+
+  static InTotoStatement of(
+      WheelName wheel,
+      String sha256,
+      Optional<WheelMatchLevel> result,
+      Optional<TrustedBuilderVotes.File> own,
+      Optional<TrustedBuilderVotes> votes,
+      Optional<GitRepositoryCheckResult> repository,
+      AttestationAuthor author) {
+    List<TrustedBuilderVotes.File> statements = new ArrayList<>(own.stream().toList());
+    votes.stream()
+        .flatMap(all -> all.agreeing().stream())
+        .flatMap(vote -> vote.statement().stream())
+        .forEach(statements::add);
+    ObjectNode predicate = JsonMapper.shared().createObjectNode();
+    author.describe(predicate.putObject("verifier"));
+    predicate.put("timeVerified", author.time().toString());
+    predicate.put(
+        "resourceUri",
+        SbomComponent.purl("pypi", wheel.name().value(), wheel.version().toString()));
+    predicate.putObject("policy").put("uri", "urn:asaman:policy:matches-source:1");
+    ArrayNode inputs = predicate.putArray("inputAttestations");
+    for (TrustedBuilderVotes.File statement : statements) {
+      inputs
+          .addObject()
+          .put("uri", statement.path())
+          .putObject("digest")
+          .put("sha256", statement.sha256());
+    }
+    predicate.put("verificationResult", "PASSED");
+    ArrayNode levels = predicate.putArray("verifiedLevels");
+    result.ifPresent(level -> levels.add("ASAMAN_" + level.name().toUpperCase(Locale.ROOT)));
+    if (statements.size() > 1) {
+      levels.add(REPRODUCED);
+    }
+    repository.ifPresent(outcome -> {
+      levels.add("ASAMAN_REPOSITORY_" + outcome.status().name());
+      GitRepositoryCheckSbomProperties.of(outcome)
+          .forEach(predicate.putObject("urn:asaman:repository:1")::put);
+    });
+    predicate.put("slsaVersion", "1.2");
+    return new InTotoStatement(wheel.fileName(), sha256, TYPE, predicate);
+  }
+}

@@ -1,0 +1,40 @@
+package org.asaman.proof.function;
+
+import com.github.icedland.iced.x86.Instruction;
+import java.util.List;
+import java.util.Map;
+
+/// One side of a proof: the instructions of a function, and what its file says about their
+/// addresses. Addresses outside the function are given as those of the rebuilt file.
+public interface X86Function {
+  /// Something outside the function, the same for both sides.
+  ///
+  /// @param part tells the end of one section from the start of the next
+  /// @param isConstant whether its bytes never change, and can always be read
+  record Target(long address, long part, boolean isConstant) {}
+
+  /// What the unwinder knows at an instruction.
+  ///
+  /// @param rules the same text for the same rules
+  /// @param needed the registers that it takes as they are, as a set of [X86RegisterBitmasks]
+  /// @param handler where an exception continues; 0 for nowhere
+  record Unwinding(String rules, long needed, long handler) {}
+
+  long entry();
+
+  /// By address.
+  Map<Long, Instruction> instructions();
+
+  /// What an instruction refers to outside the function.
+  ///
+  /// @throws NotSame if the rebuilt function refers to no such thing
+  Target target(long instruction);
+
+  /// Where each entry leads, for each table of jumps by its [Target#address].
+  Map<Long, List<Long>> tables();
+
+  /// The rules at an address.
+  ///
+  /// @param isCall whether the address is the last byte of a call
+  Unwinding unwinding(long address, boolean isCall);
+}

@@ -1,0 +1,41 @@
+package org.asaman.proof.input;
+
+import java.util.List;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Hint;
+import org.asaman.formats.requirements.PrereleaseMode;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.requirements.VersionSpecifierSet;
+
+/// Finds the release that a project's name alone stands for.
+final class NewestReleaseFinder {
+  private NewestReleaseFinder() {}
+
+  /// Skips what is yanked or not for this Python, and takes a pre-release only if there is nothing
+  /// else.
+  static Release of(ProjectName name, PackageIndexClient index, PythonInterpreter python) {
+    InstallableWheelNameMatcher names = new InstallableWheelNameMatcher(python);
+    Version running = Version.parse(python.version());
+    List<Version> versions =
+        index.listFilesFromAllIndexes(name).stream()
+            .filter(file -> file.yanked().isEmpty() && file.supportsPython(running))
+            .filter(file -> !file.isWheel() || names.isInstallable(file))
+            .flatMap(file -> file.version(name).stream())
+            .toList();
+    return new Release(
+        name,
+        VersionSpecifierSet.ANY
+            .selectNewest(versions, PrereleaseMode.IF_NEEDED)
+            .orElseThrow(() ->
+                AsamanException.usage(
+                    "'"
+                        + name
+                        + "' is neither a file nor a project with a release for Python "
+                        + python.minorVersion(),
+                    Hint.of("check its name and which index is configured"))));
+  }
+}

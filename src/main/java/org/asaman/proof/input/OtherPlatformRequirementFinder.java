@@ -1,0 +1,67 @@
+package org.asaman.proof.input;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.plan.InterpreterFilteredRequirements;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.proof.model.DependencyToVerify;
+
+/// Finds the lines of an input that apply only to other systems or Pythons.
+final class OtherPlatformRequirementFinder {
+  private OtherPlatformRequirementFinder() {}
+
+  static List<RequirementLine> lines(
+      InterpreterFilteredRequirements input, GroupAndExtraSelection selection) {
+    List<Problem> problems = new ArrayList<>();
+    RequirementsFile file =
+        DependencyFileReader.isLock(input.path())
+            ? new DependencyFileReader(Map.of(), () -> Marker.ANY_PLATFORM, selection)
+                .read(input.path(), problems)
+            : input.file();
+    AsamanException.throwIfAny(problems);
+    Set<List<?>> here =
+        input.lines().stream().map(OtherPlatformRequirementFinder::key).collect(Collectors.toSet());
+    return file.lines().stream()
+        .filter(line ->
+            !(line.target() instanceof RequirementTarget.WorkspaceProject)
+                && line.appliesTo(Marker.ANY_PLATFORM))
+        .flatMap(line -> pinned(line, file))
+        .filter(line -> !here.contains(key(line)))
+        .toList();
+  }
+
+  private static List<?> key(RequirementLine line) {
+    return List.of(
+        line.origin(),
+        line.target().name(),
+        DependencyToVerify.of(line).map(DependencyToVerify::release));
+  }
+
+  /// Constraints may pin another version for each platform.
+  private static Stream<RequirementLine> pinned(RequirementLine line, RequirementsFile file) {
+    List<RequirementLine> pins = new ArrayList<>();
+    for (RequirementLine constraint : file.constraints()) {
+      if (constraint.target().name().equals(line.target().name())) {
+        RequirementsFile limit =
+            new RequirementsFile(file.path(), List.of(), List.of(), List.of(constraint), List.of());
+        // After an error, no platform installs the line under this constraint.
+        ExceptionTranslator.tryGet(() -> limit.applyConstraints(line, Marker.ANY_PLATFORM))
+            .ifPresent(pins::add);
+      }
+    }
+    pins.removeIf(pin -> DependencyToVerify.of(pin).isEmpty());
+    return pins.isEmpty() ? Stream.of(line) : pins.stream();
+  }
+}

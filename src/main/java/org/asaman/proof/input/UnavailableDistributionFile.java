@@ -1,0 +1,75 @@
+package org.asaman.proof.input;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.model.ResultAndFindingFormatter;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelToSdistStageResult;
+import org.asaman.proof.model.WheelVerificationResult;
+
+/// A file that an installer could take, and that asaman cannot: no configured index has it, or it
+/// is a wheel with an invalid name.
+///
+/// @param filename empty for all the hashes of a release that come without a name
+/// @param origin the index that the lock names, unless it is a configured one
+public record UnavailableDistributionFile(
+    String filename, List<Hash> hashes, Optional<LockedPackageIndex> origin) {
+  static boolean isValidName(String filename) {
+    return !filename.endsWith(".whl") || WheelName.tryParse(filename).isPresent();
+  }
+
+  public WheelVerificationResult resultOf(Release release) {
+    Hash hash = hashes.getFirst();
+    DistributionFileId artifact =
+        new DistributionFileId(
+            release.name().toString(),
+            release.version().toString(),
+            filename,
+            hashes.size() == 1 && hash.algorithm().equals("sha256") ? hash.hex() : "");
+    List<String> remarks =
+        Stream.concat(
+                Stream.of(describe()),
+                hashes.stream().skip(1).map(other -> "also missing: " + other))
+            .toList();
+    return WheelVerificationResult.of(
+        artifact,
+        WheelToSdistStageResult.of(
+            release,
+            WheelMatchLevel.UNKNOWN,
+            List.of(
+                isValidName(filename)
+                    ? MismatchOrFailureCause.NOT_IN_INDEX
+                    : MismatchOrFailureCause.UNREADABLE),
+            remarks,
+            List.of()));
+  }
+
+  /// What is missing, and what to do.
+  public String describe() {
+    if (!isValidName(filename)) {
+      return filename + ": has an invalid name, but some installers take it";
+    }
+    String what =
+        filename.isEmpty()
+            ? "a file with "
+                + hashes.getFirst()
+                + ResultAndFindingFormatter.andMore(hashes.size() - 1)
+            : filename;
+    return "no configured index has "
+        + what
+        + origin
+            .map(index ->
+                " as locked; it comes from "
+                    + index
+                    + ": if you trust that index, add it with --extra-index-url")
+            .orElse(
+                "; if it was there before, it was deleted or quarantined; if it comes from another index, add that with --extra-index-url");
+  }
+}

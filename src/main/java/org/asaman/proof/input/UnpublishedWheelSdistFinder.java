@@ -1,0 +1,48 @@
+package org.asaman.proof.input;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.host.files.UnixFileOwnership;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Release;
+
+/// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
+/// has that release.
+record UnpublishedWheelSdistFinder(PackageIndexClient index, DiskCacheStore store) {
+  WheelToVerify.OnDisk withSource(WheelToVerify.OnDisk wheel) {
+    Release release = wheel.release();
+    Predicate<DistributionFile> own =
+        file -> file.version(release.name()).filter(release.version()::equals).isPresent();
+    Path folder = wheel.path().toAbsolutePath().resolveSibling("");
+    return ProjectDependencyFiles.glob(folder, "*.tar.gz").stream()
+        .filter(file -> own.test(DistributionFile.of(file.toUri())))
+        .findFirst()
+        .filter(_ -> index.listFilesFromAllIndexes(release.name()).stream().noneMatch(own))
+        .map(sdist -> {
+          UnixFileOwnership.requireTrusted(sdist, folder);
+          return new WheelToVerify.OnDisk(
+              wheel.path(), wheel.name(), Optional.of(listed(sdist, store)));
+        })
+        .orElse(wheel);
+  }
+
+  /// Describes a file as an index would.
+  static DistributionFile listed(Path file, DiskCacheStore store) {
+    Digest content = store.putFile(file);
+    store.indexBySha256(content);
+    return new DistributionFile(
+        String.valueOf(file.getFileName()),
+        file.toUri(),
+        List.of(Hash.sha256(content.hash())),
+        Optional.empty(),
+        OptionalLong.of(content.size()));
+  }
+}

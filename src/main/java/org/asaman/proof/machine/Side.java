@@ -1,7 +1,0 @@
-package org.asaman.proof.machine;
-
-/// One of the two files of a proof.
-public enum Side {
-  PUBLISHED,
-  REBUILT
-}

@@ -1,0 +1,55 @@
+package org.asaman.proof.model;
+
+import java.util.Optional;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+
+/// What a result is about: a wheel, or something in its place. Unknown parts are empty.
+public record DistributionFileId(String name, String version, String filename, String sha256) {
+  public static DistributionFileId of(WheelName wheel, String sha256) {
+    return new DistributionFileId(
+        wheel.name().toString(), wheel.version().toString(), wheel.fileName(), sha256);
+  }
+
+  public static DistributionFileId of(Release release) {
+    return new DistributionFileId(release.name().toString(), release.version().toString(), "", "");
+  }
+
+  public static DistributionFileId of(ProjectName name, Optional<Version> version) {
+    return new DistributionFileId(name.value(), version.map(Version::toString).orElse(""), "", "");
+  }
+
+  /// Something that is no release, such as a folder.
+  public static DistributionFileId named(String name) {
+    return new DistributionFileId(name, "", "", "");
+  }
+
+  public Optional<Release> release() {
+    return ExceptionTranslator.tryParse(() -> Release.parse(name + "==" + version));
+  }
+
+  public Optional<WheelName> wheel() {
+    return WheelName.tryParse(filename);
+  }
+
+  public boolean isForOnePlatform() {
+    return filename.endsWith(".whl") && !filename.endsWith("-none-any.whl");
+  }
+
+  public static boolean isSdist(String filename) {
+    return !filename.isEmpty() && !filename.endsWith(".whl");
+  }
+
+  /// Such as `six 1.16.0`.
+  public String subject() {
+    return (name + " " + version).strip();
+  }
+
+  /// The normalised name of its package.
+  public String project() {
+    return ProjectName.normalize(name);
+  }
+}

@@ -1,0 +1,11 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+
+/// The text of a file that needs a look, from its first line on. It is untrusted.
+///
+/// @param truncated whether the file has more than these lines
+public record FileTextExcerpt(List<String> lines, boolean truncated) {
+  public static final int FILE_KIB = 64;
+  public static final int WHEEL_KIB = 256;
+}

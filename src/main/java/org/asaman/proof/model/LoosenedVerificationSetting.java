@@ -1,0 +1,44 @@
+package org.asaman.proof.model;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import org.asaman.formats.config.BooleanVerificationSetting;
+
+/// An exception or a setting that a change adds or loosens. It is for the reviewer, and fails no
+/// run.
+///
+/// @param subject the package or builder that it is about, or empty
+/// @param before the earlier value, or empty
+/// @param after today's value, or empty
+public record LoosenedVerificationSetting(
+    Kind kind, String file, String subject, String before, String after) {
+  /// What changed.
+  public record Kind(@JsonValue String id, String words) {
+    public static final Kind EXCEPTION = new Kind("exception", "new exception");
+    public static final Kind ACCEPTED = new Kind("accepted", "newly accepted for");
+    public static final Kind REQUIRE = new Kind("require", "weaker require");
+    public static final Kind REPOSITORY = new Kind("repository", "other repository for");
+    public static final Kind REPOSITORY_HOST = new Kind("repository-host", "new code host");
+    public static final Kind QUORUM = new Kind("quorum", "lower quorum");
+    public static final Kind BUILDER = new Kind("builder", "new trusted builder");
+    public static final Kind BUILDER_REMOVED = new Kind("builder-removed", "builder removed");
+    public static final Kind BUILDER_KEY = new Kind("builder-key", "new key of builder");
+    public static final Kind BUILDER_EVIDENCE =
+        new Kind("builder-evidence", "other evidence of builder");
+    public static final Kind BUILDER_PERIOD = new Kind("builder-period", "longer trust in builder");
+    public static final Kind BUILDER_PROJECTS =
+        new Kind("builder-projects", "more projects for builder");
+    public static final Kind BUILD = new Kind("build", "new build setting for");
+    public static final Kind OPTION = new Kind("option", "new option");
+    public static final Kind INDEX = new Kind("index", "other indexes");
+
+    public static Kind turnedOff(BooleanVerificationSetting option) {
+      return new Kind(option + (option.selectsPackages() ? "" : "-off"), option + " turned off");
+    }
+  }
+
+  public String sentence() {
+    return (kind.words + " " + subject).strip()
+        + (after.isEmpty() ? "" : ": " + after)
+        + (before.isEmpty() ? "" : " (was " + before + ")");
+  }
+}

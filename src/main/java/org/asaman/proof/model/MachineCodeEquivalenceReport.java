@@ -1,0 +1,101 @@
+package org.asaman.proof.model;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.asaman.proof.machine.ElfEquivalenceResult;
+import org.asaman.proof.machine.PublishedOrRebuilt;
+
+/// How far the machine code of one file is proven.
+///
+/// @param cause why it is not; empty if it is
+/// @param where the function, section or field that the cause is about
+/// @param side the file that could not be read, if that is the cause
+/// @param rewritten how many of the equal functions do the same with other instructions
+/// @param functions how many the rebuilt file has: the project's own code
+/// @param additional how many functions only the published file has
+/// @param libraries known libraries that only the published file contains
+public record MachineCodeEquivalenceReport(
+    Optional<ElfEquivalenceResult.Cause> cause,
+    String where,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PublishedOrRebuilt> side,
+    int equal,
+    int rewritten,
+    int functions,
+    int additional,
+    List<String> libraries) {
+  public static final String ONLY_X86_64 = "only machine code for x86-64 Linux can be proven";
+  public static final String FUNCTION = "function ";
+
+  /// One report for several files, with the first cause.
+  public static MachineCodeEquivalenceReport sum(List<MachineCodeEquivalenceReport> reports) {
+    MachineCodeEquivalenceReport first =
+        reports.stream()
+            .filter(one -> one.cause.isPresent())
+            .findFirst()
+            .orElse(reports.getFirst());
+    return new MachineCodeEquivalenceReport(
+        first.cause,
+        first.where,
+        first.side,
+        reports.stream().mapToInt(MachineCodeEquivalenceReport::equal).sum(),
+        reports.stream().mapToInt(MachineCodeEquivalenceReport::rewritten).sum(),
+        reports.stream().mapToInt(MachineCodeEquivalenceReport::functions).sum(),
+        reports.stream().mapToInt(MachineCodeEquivalenceReport::additional).sum(),
+        reports.stream().flatMap(one -> one.libraries.stream()).distinct().toList());
+  }
+
+  public static boolean isListing(ArchiveDifference difference) {
+    return difference.kind() == ArchiveDifference.Kind.ELF
+        && difference.place().startsWith(FUNCTION);
+  }
+
+  public String sentence() {
+    return sentence("the published file", "the rebuilt file");
+  }
+
+  public String sentence(String published, String rebuilt) {
+    String file =
+        side.map(one -> one == PublishedOrRebuilt.PUBLISHED ? published : rebuilt)
+            .orElse("one of the files");
+    List<String> parts = new ArrayList<>();
+    if (functions > 0) {
+      parts.add(
+          String.format(
+              Locale.ROOT,
+              "%,d of %,d %s equal%s",
+              equal,
+              functions,
+              functions == 1 ? "function is" : "functions are",
+              rewritten == 0 ? "" : " (" + rewritten + " with other instructions)"));
+    }
+    if (!libraries.isEmpty()) {
+      parts.add("not counted or checked: " + String.join(" and ", libraries));
+    } else if (additional > 0) {
+      parts.add(additional + " more in " + published);
+    }
+    cause
+        .filter(one -> one != ElfEquivalenceResult.Cause.FUNCTIONS || equal == functions)
+        .ifPresent(one ->
+            parts.add(words(one, file, rebuilt) + (where.isEmpty() ? "" : " (" + where + ")")));
+    return String.join("; ", parts);
+  }
+
+  private static String words(ElfEquivalenceResult.Cause cause, String file, String rebuilt) {
+    return switch (cause) {
+      case NOT_X86_64 -> ONLY_X86_64;
+      case MALFORMED -> file + " is malformed";
+      case UNSUPPORTED -> "the proof does not cover a feature of " + file;
+      case REBUILT_WITHOUT_STRUCTURE ->
+          "no proof, as " + rebuilt + " lacks symbols or the linker's relocations";
+      case FUNCTIONS -> "the functions differ";
+      case START_UP_CODE -> "the start-up code of " + file + " is unknown";
+      case DATA -> "data differs";
+      case UNWIND_TABLES -> "unwind tables differ";
+      case LINKING -> "it is linked differently";
+      case UNEXPLAINED_BYTES -> "it has bytes that the rebuild does not explain";
+    };
+  }
+}

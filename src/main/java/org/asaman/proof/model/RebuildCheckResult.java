@@ -1,0 +1,39 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+
+/// How the wheel compares with a trusted one: a rebuild here or by a trusted builder, or the file
+/// that the index or the user's folder has.
+///
+/// @param summary the line that is signed with the result
+/// @param noted whether it passes only with notes. A server's list has this fact without the
+///   findings
+public record RebuildCheckResult(
+    WheelMatchLevel result,
+    String summary,
+    boolean timesCopied,
+    boolean noted,
+    List<MismatchOrFailureCause> causes,
+    List<String> remarks,
+    List<VerificationFinding> findings)
+    implements WheelToSdistStageResult {
+  /// A match, once the rebuilt wheel has the published timestamps.
+  public static RebuildCheckResult exceptForTimes(
+      List<MismatchOrFailureCause> causes,
+      List<String> remarks,
+      List<VerificationFinding> findings) {
+    return new RebuildCheckResult(
+        WheelMatchLevel.MATCH,
+        ResultAndFindingFormatter.COPIED,
+        true,
+        false,
+        causes,
+        remarks,
+        findings);
+  }
+
+  @Override
+  public RebuildCheckResult with(List<VerificationFinding> others) {
+    return new RebuildCheckResult(result, summary, timesCopied, noted, causes, remarks, others);
+  }
+}

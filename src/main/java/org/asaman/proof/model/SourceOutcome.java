@@ -1,4 +1,0 @@
-package org.asaman.proof.model;
-
-/// The link from the commit to the sdist.
-public sealed interface SourceOutcome extends LinkOutcome permits RepositoryOutcome, NotRun {}

@@ -1,0 +1,72 @@
+package org.asaman.proof.model;
+
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.DisplayTextSanitizer;
+import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.requirements.Release;
+
+/// What a problem with one release means for its result.
+///
+/// @param contradicts whether a file is not the one that the input or the index lists
+public record VerificationErrorClassification(MismatchOrFailureCause cause, boolean contradicts) {
+  /// Throws the problem if it says nothing about the release.
+  public static VerificationErrorClassification of(Problem problem) {
+    MismatchOrFailureCause cause =
+        switch (problem) {
+          case Problem.NotFound missing ->
+              missing.description().equals(Problem.NotFound.SDIST)
+                  ? MismatchOrFailureCause.NO_SDIST
+                  : MismatchOrFailureCause.NOT_IN_INDEX;
+          case Problem.InvalidPin _ -> MismatchOrFailureCause.OTHER_INPUTS;
+          case Problem.Quarantined _ -> MismatchOrFailureCause.QUARANTINED;
+          case Problem.StaleLock _, Problem.BuildFailed _ -> MismatchOrFailureCause.BUILD_FAILS;
+          case Problem.UnresolvedBuildRequirements unresolved ->
+              unresolved.indexUnreachable()
+                  ? MismatchOrFailureCause.NO_ANSWER
+                  : MismatchOrFailureCause.NO_TOOLS;
+          case Problem.BadInterpreter _ -> MismatchOrFailureCause.NO_TOOLS;
+          case Problem.BadArchive _,
+              Problem.InvalidInput _,
+              Problem.BadWheel _,
+              Problem.HashMismatch _ ->
+              MismatchOrFailureCause.UNREADABLE;
+          case Problem.IndexFailed _, Problem.BadTool _ -> MismatchOrFailureCause.NO_ANSWER;
+          default -> throw new AsamanException(problem);
+        };
+    return new VerificationErrorClassification(
+        cause, problem instanceof Problem.BadWheel || problem instanceof Problem.HashMismatch);
+  }
+
+  /// Makes any fault in the check of one release a problem of that release, so that the run goes
+  /// on.
+  public static Problem problemOf(Release release, Throwable fault) {
+    return switch (fault) {
+      case MachineSetupException ofRun -> throw ofRun;
+      case CancellationException stopped -> throw stopped;
+      case AsamanException known -> known.problem();
+      case OutOfMemoryError _ -> Problem.tooLarge(release.displayName());
+      default ->
+          new Problem.BadArchive(
+              release.displayName(),
+              "",
+              "could not be checked, for a fault in asaman ("
+                  + DisplayTextSanitizer.truncate(fault.toString(), 200)
+                  + "); please report it");
+    };
+  }
+
+  /// The result of a release none of whose wheels could be looked at.
+  public WheelVerificationResult resultOf(Release release, List<String> remarks) {
+    WheelMatchLevel result = contradicts ? WheelMatchLevel.DIFFERS : WheelMatchLevel.UNKNOWN;
+    return WheelVerificationResult.of(
+            DistributionFileId.of(release),
+            WheelToSdistStageResult.of(release, result, List.of(cause), remarks, List.of()))
+        .with(
+            contradicts
+                ? WheelPublicationInfo.Status.ALTERED
+                : WheelPublicationInfo.Status.PUBLISHED);
+  }
+}

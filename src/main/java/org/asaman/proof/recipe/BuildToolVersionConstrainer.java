@@ -1,0 +1,42 @@
+package org.asaman.proof.recipe;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.requirements.Requirement;
+
+/// The versions of build tools that a wheel or an earlier build names. They are constraints, so
+/// they override no requirement of the source.
+public final class BuildToolVersionConstrainer {
+  private BuildToolVersionConstrainer() {}
+
+  public static SourcePackage constrain(
+      SourcePackage source, PublishedWheelRebuilder.ToolSelection tools) {
+    return tools instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolved
+        ? source.with(
+            source
+                .installer()
+                .plus(InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES, resolved.pins()))
+        : source;
+  }
+
+  /// What is installed beside the source's requirements: the user's tools, and those `allowed`.
+  static PublishedWheelRebuilder.ToolSelection added(
+      SourcePackage source, PublishedWheelRebuilder.ToolSelection tools, Set<String> allowed) {
+    return tools
+            instanceof
+            PublishedWheelRebuilder.ToolSelection.Resolved(List<String> pins, Instant asOf)
+        ? new PublishedWheelRebuilder.ToolSelection.Resolved(
+            Stream.concat(
+                    source.config().extraBuildRequires().stream(),
+                    pins.stream()
+                        .filter(pin -> allowed.contains(Requirement.parse(pin).name().value())))
+                .toList(),
+            asOf)
+        : tools;
+  }
+}

@@ -1,0 +1,63 @@
+package org.asaman.proof.recipe;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+
+/// How `asaman build --release --hermetic` made a wheel. The values come from a published source or
+/// a recipe, so each is checked.
+///
+/// @param toolchain its spec, with the Python
+/// @param packages of conda-forge, with their hashes
+/// @param platform the tag that the repair was asked for, or `auto`
+/// @param epoch SOURCE_DATE_EPOCH
+public record HermeticRebuildSettings(
+    String toolchain,
+    List<String> packages,
+    List<String> switches,
+    String platform,
+    boolean strip,
+    long epoch) {
+  public HermeticRebuildSettings {
+    RebuildRecipe.check(PinnedToolchain.parse(toolchain, packages).spec().python(), ".+");
+    switches.forEach(PackagePins::requireValidSwitch);
+    RebuildRecipe.check(platform, WheelRepairSettings.AUTO + "|" + PublisherBuildSettings.PLATFORM);
+    if (epoch < 0 || epoch > BuildSettings.MAX_EPOCH) {
+      throw new IllegalArgumentException("no wheel has that time");
+    }
+  }
+
+  public PinnedToolchain pinned() {
+    return PinnedToolchain.parse(toolchain, packages);
+  }
+
+  public PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder builds,
+      SourcePackage source,
+      PublishedWheelRebuilder.ToolSelection tools)
+      throws InterruptedException {
+    return builds
+        .withHermeticToolchain(pinned(), epoch)
+        .buildAndRepair(
+            source.with(new PackagePins(List.of(), switches)),
+            tools,
+            new WheelRepairSettings(Optional.of(platform), strip));
+  }
+
+  /// The line of a report that shows what the source chose.
+  public String remark() {
+    return "was rebuilt with the packages of conda-forge that its source pins: "
+        + pinned().packages().stream()
+            .map(CondaPackage::displayName)
+            .sorted()
+            .collect(Collectors.joining(", "))
+        + switches.stream().map(name -> "; " + name + "=1").collect(Collectors.joining());
+  }
+}

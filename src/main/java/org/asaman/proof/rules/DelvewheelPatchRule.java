@@ -1,0 +1,109 @@
+package org.asaman.proof.rules;
+
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.proof.tree.ArchiveMemberPaths;
+import org.asaman.proof.tree.FileContentClassifier;
+
+/// Recognises the lines that delvewheel adds to a module, so that Windows finds bundled libraries.
+final class DelvewheelPatchRule implements HarmlessDifferenceRule {
+  private static final String START = "# start delvewheel patch\n";
+  private static final String END = "# end delvewheel patch\n";
+
+  /// What may precede the patch. Anywhere else, its quotes could end a string of the source.
+  private static final Pattern PREAMBLE =
+      Pattern.compile(
+          "(?s)\\G(?:\\s+|#[^\n\r]*|[ru]?(\"{3}|'{3}).*?(?<!\\\\)\\1|from __future__ import [\\w, ]+)");
+
+  /// The SHA-256 of each known patch, after [#withoutNames].
+  private static final Set<String> KNOWN =
+      Set.of(
+          // delvewheel 1.1.4, 1.2.0
+          "37f1bb03dbbd951a5f9e12cd8d045faf19b5c00e28c6d8c5ec4e24e040b78787",
+          // delvewheel 1.1.4, 1.2.0
+          "93ced53fbdf66d70e1c29ca3d2b1d3aca84a840790155551daf56251b4e10659",
+          // delvewheel 1.3.8
+          "04c108f813c6b041131ae66b48d17287c4d1e631526870393591584573885550",
+          // delvewheel 1.3.8
+          "9ea39740c74cd775c6f7aa4bab0a50b9f41a26f73edbc0abef070c8b4f31fc45",
+          // delvewheel 1.4.0, 1.5.1
+          "834b9dd8328c217fe5bd1c34cad32992dc1456c9e3967444c5e14c1836332cdf",
+          // delvewheel 1.4.0, 1.5.1, 1.5.4, 1.6.0, 1.8.1
+          "bf68fdfa60547b50f2cff8ffe33cf49a5f3c33db6eafdec7a7483ee75548355b",
+          // delvewheel 1.5.4, 1.6.0
+          "2645680706c6498fce8e6b97a9aa8e76fe18b37e37a8d1c7839b185ffbdf2ec1",
+          // delvewheel 1.8.1
+          "176a5e0d76a4394c5d862028397a15bf4d468f2e5dbe42ff604c75850ecb3732",
+          // delvewheel 1.9.0, 1.10.1
+          "e06daf65a72e32c020a516d2a392cef46445686a509bd427dffc72736dff07a4",
+          // delvewheel 1.9.0, 1.10.1, 1.13.2
+          "e13644dee2c1cb89da49e34e695cc741fe26b5a3f34897f24ea6efbc7eb89b8f",
+          // delvewheel 1.13.2
+          "c2012e7e360a297196f64aa27f7d5375f5e819efb1766745d90642902432ac95");
+
+  @Override
+  public boolean explains(PublishedAndExpectedFileTrees sides, String path) {
+    ProjectName project = sides.release().name();
+    if (DeclaredMachineCodeRule.isLibrary(sides.release(), path)) {
+      return ArchiveMemberPaths.name(path).matches("\\.load-order-.*\\d")
+          && sides.foundIs(
+              path,
+              content ->
+                  FileContentClassifier.text(content)
+                      .lines()
+                      .allMatch(line ->
+                          line.matches("(?i)[\\w.+-]+\\.dll")
+                              && sides.found.has(ArchiveMemberPaths.folder(path) + line)));
+    }
+    if (!sides.isAdded(path)) {
+      return path.endsWith(".py")
+          && sides.both(path, (module, source) -> explains(module, source, project));
+    }
+    // delvewheel gives a package without `__init__.py` a new one.
+    return path.endsWith("/__init__.py")
+        && sides.expected.hasFolder(ArchiveMemberPaths.folder(path))
+        && sides.project().plan().owns(path)
+        && !sides.shadows(path)
+        && sides.foundIs(path, module -> explains(module, new byte[0], project));
+  }
+
+  /// Whether a module is its source plus a known patch that loads from the project's own folder.
+  static boolean explains(byte[] module, byte[] source, ProjectName project) {
+    String text = FileContentClassifier.withLf(module);
+    int start = text.indexOf(START);
+    int end = text.indexOf(END);
+    if (start < 0
+        || end < start
+        || !KNOWN.contains(
+            Digest.ofUtf8(withoutNames(text.substring(start, end), project)).hash())) {
+      return false;
+    }
+    String before = text.substring(0, start).replaceFirst("(?m)^\"{6} {0,2}\\z", "");
+    String after = text.substring(end + END.length()).strip();
+    if (!(before.isEmpty() || before.endsWith("\n"))
+        || !PREAMBLE.matcher(before).replaceAll("").isEmpty()) {
+      return false;
+    }
+    String original = FileContentClassifier.withLf(source);
+    String head = before.stripTrailing();
+    if (!original.startsWith(head)) {
+      return false;
+    }
+    // Splitting a line could turn the rest of a comment into code.
+    String rest = original.substring(head.length());
+    return (head.isEmpty() || rest.lines().findFirst().orElse("").isBlank())
+        && rest.strip().equals(after);
+  }
+
+  /// Drops what varies: the tool's version, the module's depth and the project's name.
+  private static String withoutNames(String patch, ProjectName project) {
+    String name = "(?i:" + project.value().replace("-", "[_.]") + ")";
+    return patch
+        .replaceAll("(?<=_patch_)[\\d_]+", "")
+        .replaceAll("(os\\.pardir, ){0,9}'" + name + "\\.libs'", "'\0'")
+        .replaceAll("'\\.load-order-" + name + "-[\\w.+!]+'", "'\1'")
+        .replaceAll("\n+", "\n");
+  }
+}

@@ -1,0 +1,78 @@
+package org.asaman.proof.stress;
+
+import java.util.stream.Collectors;
+import org.asaman.formats.problem.Hint;
+import org.asaman.proof.model.ArchiveDifference;
+import org.asaman.proof.model.ArchiveDifference.Kind;
+
+/// Words what a wheel depends on.
+public final class NondeterminismFindingFormatter {
+  private NondeterminismFindingFormatter() {}
+
+  /// The inputs that are others, or the first place that differs, and what stands there.
+  public static String detail(NondeterminismFinding finding) {
+    ArchiveDifference first = finding.differences().getFirst();
+    String place = first.member().isEmpty() ? first.place() : first.member() + ", " + first.place();
+    return finding.inputs().isEmpty()
+        ? became(place, first.left(), first.right())
+        : finding.inputs().stream()
+            .map(input -> became(input.what(), input.left(), input.right()))
+            .collect(Collectors.joining("; "));
+  }
+
+  private static String became(String what, String left, String right) {
+    String before = left.isEmpty() ? "nothing" : left;
+    String after = right.isEmpty() ? "nothing" : right;
+    return what + ": " + before + " in one build, " + after + " in the other";
+  }
+
+  /// What a maintainer can do about it, in one line.
+  public static Hint hint(NondeterminismFinding finding) {
+    boolean machineCode = finding.differences().stream().anyMatch(d -> d.kind() == Kind.ELF);
+    boolean modes = finding.differences().stream().anyMatch(d -> d.place().equals("modes"));
+    return switch (finding.influence()) {
+      case TIME ->
+          Hint.of(
+              "take the time from SOURCE_DATE_EPOCH instead of the clock or of files, or leave it out");
+      case PATH ->
+          machineCode
+              ? Hint.of(
+                  "compile with extra_compile_args=[f\"-ffile-prefix-map={os.getcwd()}=.\"], so that no"
+                      + " folder of the build gets into machine code")
+              : Hint.of("write paths relative to the project's root");
+      case HOME -> Hint.of("keep the home folder out of the wheel, and read no settings from it");
+      case USER -> Hint.of("keep the user name out of the wheel");
+      case HOSTNAME -> Hint.of("keep the host name out of the wheel");
+      case UMASK ->
+          modes
+              ? Hint.of(
+                  "the build backend copies permissions from your disk: use asaman.backend, or build a"
+                      + " fresh checkout under umask 022")
+              : Hint.of("set the modes of files instead of taking them from the umask");
+      case LOCALE ->
+          Hint.of("pass encoding='utf-8' to open(), and do not sort or format by locale");
+      case TIMEZONE -> Hint.of("format times in UTC, such as with time.gmtime");
+      case HASH_SEED -> Hint.of("sort sets before writing them, such as with sorted()");
+      case FILE_ORDER -> Hint.of("sort what os.listdir, os.scandir and glob give");
+      case CPU_COUNT -> Hint.of("do not split output by the number of processors");
+      case JOBS -> Hint.of("sort the results of parallel jobs before you write them");
+      case ENVIRONMENT ->
+          Hint.of(
+              "read only environment variables that you document, and keep them out of the wheel");
+      case KERNEL -> Hint.of("use sysconfig.get_platform() instead of platform.release()");
+      case RANDOMNESS ->
+          machineCode
+              ? Hint.of("compile in a folder with a fixed name, and use no random numbers")
+              : Hint.of(
+                  "keep random numbers, process IDs and names of temporary files out of the wheel");
+      case MACHINE -> Hint.of("run asaman stress without --remote to find the cause");
+      case INTERPRETER -> Hint.of("use the Python that the build record names");
+      case TOOLCHAIN -> Hint.of("use the compiler, linker and libc that the build record names");
+      case SYSTEM_PACKAGE -> Hint.of("install the system packages that the build record names");
+      case BUILD_REQUIREMENT -> Hint.of("pin your build tools with asaman lock");
+      case SOURCE ->
+          Hint.of(
+              "build from the source distribution that the build record names, with its settings");
+    };
+  }
+}

@@ -1,7 +1,0 @@
-package org.asaman.proof.stress;
-
-/// A wheel is rebuilt in two rounds, and each variation has another value in each.
-enum Round {
-  FIRST,
-  SECOND
-}

@@ -1,0 +1,201 @@
+package org.asaman.proof.verify;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.requirements.LineLocation;
+import org.asaman.formats.requirements.Version;
+import org.asaman.proof.model.CheckNotRunResult;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.model.QuickCheckResult;
+import org.asaman.proof.model.RebuildCheckResult;
+import org.asaman.proof.model.SdistToCommitStageResult;
+import org.asaman.proof.model.TrustedBuilderVotes;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelMemberSource;
+import org.asaman.proof.model.WheelPublicationInfo;
+import org.asaman.proof.model.WheelPublisherIdentity;
+import org.asaman.proof.model.WheelToSdistStageResult;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.recipe.LocalRebuildSummary;
+import org.asaman.proof.recipe.RebuildRecipe;
+import org.asaman.proof.recipe.RebuiltWheelInfo;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/// One wheel of the format `asaman/verify/1`, which reports, the cache and the server's database
+/// share.
+///
+/// Fields are only ever added, so every stored result stays readable.
+public record WheelVerificationResultJson(
+    String name,
+    String version,
+    String filename,
+    String sha256,
+    WheelMatchLevel result,
+    String summary,
+    @JsonProperty("times-copied") boolean timesCopied,
+    Optional<Boolean> noted,
+    Optional<Boolean> published,
+    Optional<JsonNode> recipe,
+    List<MismatchOrFailureCause> causes,
+    List<String> detail,
+    List<VerificationFindingJson> members,
+    String backend,
+    int tries,
+    double seconds,
+    Optional<WheelPublisherIdentity> publisher,
+    Optional<RebuiltWheelInfo> rebuilt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> image,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Instant> uploaded,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TrustedBuilderVotes> votes,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("listed-at")
+        Optional<LineLocation> listedAt,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Contents> contents,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<GitRepositoryCheckResultJson> repository,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> yanked,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) @JsonProperty("earlier-sdist")
+        Optional<String> earlierSdist) {
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
+
+  /// A [QuickCheckResult].
+  ///
+  /// @param plan `exact` or `open`; results of older rules have none
+  public record Contents(
+      VerificationResultLabel result,
+      String summary,
+      List<VerificationFindingJson> members,
+      List<WheelMemberSource> origins,
+      Optional<String> plan,
+      Optional<List<VerificationFindingJson>> notes) {
+    static Contents of(QuickCheckResult outcome) {
+      return new Contents(
+          outcome.word(),
+          outcome.summary(),
+          VerificationFindingJson.write(outcome.withoutNotes()),
+          outcome.origins(),
+          Optional.of(outcome.openPlan() ? "open" : "exact"),
+          Optional.of(VerificationFindingJson.write(outcome.notes())));
+    }
+
+    QuickCheckResult outcome() {
+      return new QuickCheckResult(
+          VerificationFindingJson.read(List.of(members, notes.orElse(List.of()))),
+          origins,
+          !plan.equals(Optional.of("exact")));
+    }
+  }
+
+  public static WheelVerificationResultJson of(WheelVerificationResult wheel) {
+    DistributionFileId artifact = wheel.artifact();
+    // The format has the screen's findings only in `contents`.
+    WheelToSdistStageResult outcome =
+        wheel.outcome() instanceof QuickCheckResult screening
+            ? screening.with(List.of())
+            : wheel.outcome();
+    LocalRebuildSummary attempt = wheel.attempt();
+    WheelPublicationInfo publication = wheel.publication();
+    return new WheelVerificationResultJson(
+        artifact.name(),
+        artifact.version(),
+        artifact.filename(),
+        artifact.sha256(),
+        outcome.result(),
+        outcome.summary(),
+        outcome.timesCopied(),
+        Optional.of(outcome.noted()),
+        Optional.of(!wheel.isAltered())
+            .filter(_ ->
+                wheel.isAltered() || publication.status() == WheelPublicationInfo.Status.PUBLISHED),
+        attempt.recipe().map(RebuildRecipe::json),
+        outcome.causes(),
+        outcome.remarks(),
+        VerificationFindingJson.write(outcome.findings()),
+        attempt.backend(),
+        attempt.tries(),
+        attempt.time().toMillis() / 1000.0,
+        publication.publisher(),
+        attempt.rebuilt(),
+        attempt.image(),
+        publication.uploaded(),
+        wheel.votes(),
+        wheel.listedAt(),
+        wheel.screening().map(Contents::of),
+        wheel.repository().map(GitRepositoryCheckResultJson::of),
+        publication.yanked(),
+        publication.earlierSdist().map(Version::toString));
+  }
+
+  public static String write(WheelVerificationResult wheel) {
+    return JSON.writeValueAsString(of(wheel));
+  }
+
+  public static WheelVerificationResult read(String text) {
+    return JSON.readValue(text, WheelVerificationResultJson.class).typed();
+  }
+
+  private WheelVerificationResult typed() {
+    List<VerificationFinding> findings = VerificationFindingJson.read(List.of(members));
+    Optional<QuickCheckResult> screening = contents.map(Contents::outcome);
+    WheelToSdistStageResult outcome =
+        result == WheelMatchLevel.UNKNOWN
+            ? new CheckNotRunResult(summary, causes, detail, findings)
+            : new RebuildCheckResult(
+                result,
+                summary,
+                timesCopied,
+                noted.orElseGet(this::wasNoted),
+                causes,
+                detail,
+                findings);
+    boolean onlyScreened =
+        outcome instanceof CheckNotRunResult
+            && causes.contains(MismatchOrFailureCause.SCREENED_ONLY);
+    return new WheelVerificationResult(
+        new DistributionFileId(name, version, filename, sha256),
+        onlyScreened && screening.isPresent() ? screening.get() : outcome,
+        repository
+            .<SdistToCommitStageResult>map(GitRepositoryCheckResultJson::outcome)
+            .orElse(new CheckNotRunResult("")),
+        screening,
+        new LocalRebuildSummary(
+            backend,
+            recipe.filter(JsonNode::isObject).map(RebuildRecipe::of),
+            rebuilt,
+            image,
+            tries,
+            Duration.ofMillis(Math.round(seconds * 1000))),
+        new WheelPublicationInfo(
+            published
+                .map(same ->
+                    same
+                        ? WheelPublicationInfo.Status.PUBLISHED
+                        : WheelPublicationInfo.Status.ALTERED)
+                .orElse(WheelPublicationInfo.Status.NOT_ASKED),
+            publisher,
+            uploaded,
+            yanked,
+            earlierSdist.flatMap(Version::tryParse),
+            List.of()),
+        votes,
+        listedAt);
+  }
+
+  /// Migrates a result of rules 10 or earlier, which stored this only as the start of its summary.
+  private boolean wasNoted() {
+    return summary.startsWith("passes with notes; otherwise ")
+        || summary.startsWith("inert files differ; ");
+  }
+}

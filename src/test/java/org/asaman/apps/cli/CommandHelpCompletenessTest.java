@@ -1,0 +1,51 @@
+package org.asaman.apps.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.asaman.apps.cli.terminal.Console;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+/// No command may lack any of the texts that its help is made of.
+class CommandHelpCompletenessTest {
+
+  static Stream<CommandSpec> commands() {
+    PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
+    Console console = new Console(Map.of(), nowhere, nowhere);
+    return Stream.of(CommandLineRunner.asaman(console), CommandLineRunner.generate(console))
+        .map(CommandLine::getCommandSpec)
+        .flatMap(program ->
+            Stream.concat(
+                Stream.of(program),
+                program.subcommands().values().stream().map(CommandLine::getCommandSpec)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
+  void everyCommandSaysWhatItDoesHowItIsCalledAndHowItEnds(CommandSpec command) {
+    UsageMessageSpec usage = command.usageMessage();
+    assertThat(usage.header()).hasSize(1).allMatch(text -> text.matches("[A-Z].*[.?]"));
+    assertThat(usage.description()).isNotEmpty();
+    assertThat(usage.customSynopsis())
+        .isNotEmpty()
+        .allMatch(line -> line.strip().startsWith(command.qualifiedName()));
+    assertThat(usage.exitCodeList()).containsKeys("0", "2", "70");
+  }
+
+  @ParameterizedTest
+  @MethodSource("commands")
+  void everyOptionAndParameterIsDescribedInSentences(CommandSpec command) {
+    List<ArgSpec> args = command.args().stream().filter(arg -> !arg.hidden()).toList();
+    assertThat(args)
+        .allSatisfy(arg -> assertThat(String.join(" ", arg.description())).endsWith("."));
+  }
+}

@@ -1,0 +1,116 @@
+package org.asaman.apps.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.testing.Needed;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Commands on a machine that cannot make the sandbox.
+final class SandboxUnavailableTest {
+  @TempDir Path folder;
+
+  /// The limit holds only in the user namespace that the test makes.
+  private ChildProcess.ProcessResult run(BuildLockFixture world, String words) throws Exception {
+    List<String> line =
+        new ArrayList<>(
+            List.of(
+                "/usr/bin/python3",
+                Path.of("src/test/python/deny.py").toAbsolutePath().toString(),
+                "landlock",
+                "unshare",
+                "-Ur",
+                "sh",
+                "-c",
+                "echo 0 > /proc/sys/user/max_user_namespaces && exec \"$@\"",
+                "sh",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-Djava.util.logging.config.file=/dev/null",
+                "-Dasaman.uv=" + Needed.uv(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+    line.addAll(List.of(words.split(" ")));
+    Map<String, String> environment =
+        Map.of(
+            "PATH",
+            "/usr/bin:/bin",
+            "HOME",
+            folder.toString(),
+            "LC_ALL",
+            "C.UTF-8",
+            "PIP_CONFIG_FILE",
+            "/dev/null",
+            "PIP_INDEX_URL",
+            world.index.index().url().toString());
+    return new ChildProcess(line, environment, folder, "", Duration.ofMinutes(2)).run();
+  }
+
+  private static void assertStopped(ChildProcess.ProcessResult ended) {
+    assertThat(ended.stderr())
+        .containsOnlyOnce("error:")
+        .contains("error: no sandbox works here", "user.max_user_namespaces=15000")
+        .doesNotContain("install bubblewrap", "unbuildable");
+    assertThat(ended.stdout()).isEmpty();
+    assertThat(ended.exitCode()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "build requirements.txt",
+        "build requirements.txt --root absent.tar",
+        "verify requirements.txt",
+        "stress requirements.txt",
+        "lock requirements.txt",
+        "evidence requirements.txt",
+        "serve --port 0"
+      })
+  void failsOnceAtTheStart(String words) throws Exception {
+    try (BuildLockFixture world = new BuildLockFixture(folder)) {
+      world.requirements(world.sdist("first", "1.0"), world.sdist("second", "1.0"));
+      assertStopped(run(world, words));
+      assertThat(world.index.requests()).isEmpty();
+    }
+  }
+
+  @Test
+  void aRunWithTrustedBuildersNeedsASandboxOnlyToRebuild() throws Exception {
+    try (BuildLockFixture world = new BuildLockFixture(folder)) {
+      for (String name : List.of("first", "second")) {
+        world.sdist(name, "1.0");
+        world.wheel(name, "1.0");
+      }
+      Files.createDirectory(folder.resolve("signed"));
+      byte[] key =
+          KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPublic().getEncoded();
+      world.file(
+          "pyproject.toml",
+          """
+          [tool.asaman.trust]
+          quorum = 1
+          builder = [{ name = "lab", key = "%s", evidence = "signed" }]
+          """
+              .formatted(Base64.getEncoder().encodeToString(key)));
+      assertStopped(run(world, "verify first==1.0 second==1.0"));
+      ChildProcess.ProcessResult without = run(world, "verify first==1.0 --no-rebuild");
+      assertThat(without.stdout() + without.stderr())
+          .contains("first 1.0")
+          .doesNotContain("sandbox");
+    }
+  }
+}

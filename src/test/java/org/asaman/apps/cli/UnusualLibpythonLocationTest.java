@@ -1,0 +1,96 @@
+package org.asaman.apps.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.testing.Commands;
+import org.asaman.testing.Needed;
+import org.asaman.testing.SdistBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Builds with real Pythons that are linked from the system's libpython, in unusual places.
+final class UnusualLibpythonLocationTest {
+  /// Installs a Python to `real`, with the link `links/python` to it, and makes environments of it.
+  /// `$1` ends the name of its libpython: with 1.0, the system has a library of the same name.
+  private static final String INSTALL =
+      """
+      v=$(python3 -c 'import sysconfig; print(sysconfig.get_python_version())')
+      library=libpython$v.so.$1
+      mkdir -p real/bin real/lib links
+      ln -s "$PWD/real" links/absolute
+      ln -s ../links/absolute links/python
+      ln -s /usr/lib/python$v /usr/lib/python3 real/lib
+      sed "s/libpython$v.so.1.0/$library/" "$(gcc -print-file-name=libpython$v.so)" > real/lib/$library
+      echo 'int Py_BytesMain(int, char **); int main(int n, char **a) { return Py_BytesMain(n, a); }' |
+        gcc -o real/bin/python$v -xc - -xnone real/lib/$library ${2:+-Wl,-rpath,$PWD/$2}
+      ln -s python$v real/bin/python3
+      export LD_LIBRARY_PATH=$PWD/real/lib
+      links/python/bin/python3 -m venv --without-pip --system-site-packages venv
+      printf '#!/bin/sh\\nexec %s "$@"\\n' "$PWD/real/bin/python3" > shim
+      chmod +x shim
+      """;
+
+  @TempDir Path folder;
+
+  private void install(String suffix, String rpath) throws Exception {
+    Needed.require(Files.exists(Path.of("/usr/bin/python3-config")), "python3-dev");
+    ChildProcess.ProcessResult ended =
+        new ChildProcess(
+                List.of("sh", "-euc", INSTALL, "sh", suffix, rpath),
+                Map.of("PATH", "/usr/bin:/bin"),
+                folder,
+                "",
+                Duration.ofMinutes(2))
+            .run();
+    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "9.9, links/python/lib, links/python/bin/python3, --sandbox=bwrap",
+    "9.9, links/python/lib, venv/bin/python, --sandbox=unshare",
+    "9.9, real/lib, venv/bin/python, --no-isolation",
+    "9.9, '', venv/bin/python, --sandbox=auto",
+    "9.9, '', links/python/bin/python3, --no-isolation",
+    "1.0, '', real/bin/python3, --sandbox=auto"
+  })
+  void buildsWithItsOwnLibrary(String suffix, String rpath, String python, String option)
+      throws Exception {
+    install(suffix, rpath);
+    String checks =
+        """
+        import os
+        assert '%s/real/lib/libpython' in open('/proc/self/maps').read()
+        assert os.environ.get('LD_LIBRARY_PATH', '') == '%s'
+        assert not os.path.exists('%1$s/shim')
+        """
+            .formatted(folder, rpath.isEmpty() ? folder.resolve("real/lib") : "");
+    try (BuildLockFixture world = new BuildLockFixture(folder)) {
+      world.wheel("tool", "1.0");
+      world.requirements(
+          world.sdist(new SdistBuilder("demo", "1.0").backend(checks), "demo", "1.0", "tool"));
+      Commands.Result result = world.build("--python", folder.resolve(python).toString(), option);
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      assertThat(world.record("demo-1.0-py3-none-any.whl")).doesNotContain("LD_LIBRARY_PATH");
+    }
+  }
+
+  @Test
+  void keepsOnlyItsOwnFolderOfTheCallersLibraryPath() throws Exception {
+    install("9.9", "");
+    Path own = folder.resolve("real/lib");
+    PythonInterpreter python =
+        PythonInterpreter.probe(
+            folder.resolve("shim").toString(), Map.of("LD_LIBRARY_PATH", ".:/other:" + own));
+    assertThat(python.libraryPath().folders()).containsExactly(own);
+  }
+}

@@ -1,0 +1,26 @@
+package org.asaman.apps.cli.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CommonCommandOptionsTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "LINUX, HOME, /home/me, /home/me/.cache/asaman",
+    "MACOS, HOME, /Users/me, /Users/me/Library/Caches/asaman",
+    "LINUX, XDG_CACHE_HOME, /cache, /cache/asaman",
+  })
+  void theStoreIsWhereTheSystemsProgramsHaveTheirCaches(
+      OperatingSystem system, String variable, String value, Path folder) {
+    assertThat(CommonCommandOptions.usualStore(Map.of(variable, value), system)).isEqualTo(folder);
+    assertThatThrownBy(() -> CommonCommandOptions.usualStore(Map.of(variable, "relative"), system))
+        .hasMessageContaining("--cache-dir");
+  }
+}

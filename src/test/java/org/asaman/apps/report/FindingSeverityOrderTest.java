@@ -1,0 +1,49 @@
+package org.asaman.apps.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.asaman.proof.model.FindingHeadlineDetail;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.junit.jupiter.api.Test;
+
+class FindingSeverityOrderTest {
+  private static VerificationFinding added(String path) {
+    return VerificationFinding.of(FindingType.ADDED_FILE, path);
+  }
+
+  @Test
+  void codeComesFirstAndEveryFileIsNamedOrCounted() {
+    List<VerificationFinding> findings = new ArrayList<>();
+    for (int i = 0; i < 11; i++) {
+      findings.add(added("a" + i + ".txt"));
+    }
+    findings.add(
+        VerificationFinding.of(FindingType.CHANGED_FILE, "core.py")
+            .naming(new FindingHeadlineDetail.AddedLine("pay()")));
+    findings.add(
+        VerificationFinding.of(FindingType.ADDED_FILE, "start.pth")
+            .naming(new FindingHeadlineDetail.AddedLine("import marker")));
+    List<WheelVerificationResult> wheels =
+        List.of(
+            VerificationReportFixture.differing(
+                "a", List.of(VerificationFinding.of(FindingType.LINE_ENDS, "crlf.py"))),
+            VerificationReportFixture.differing("b", List.of(added("old.txt"))),
+            VerificationReportFixture.differing("c", findings));
+    List<String> lines = new ArrayList<>();
+    new VerificationTextFormatter(lines::add, false, false)
+        .print(VerificationReportFixture.of(wheels));
+    assertThat(String.join("\n", lines))
+        .containsSubsequence(
+            "start.pth",
+            "(and 12 more files)",
+            "import marker",
+            "core.py",
+            "a0.txt is not in the source distribution (and 10 more in this folder)",
+            "old.txt",
+            "crlf.py differs only in line ends");
+  }
+}

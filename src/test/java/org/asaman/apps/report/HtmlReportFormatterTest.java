@@ -1,0 +1,54 @@
+package org.asaman.apps.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.proof.compare.BuildDifferenceCause;
+import org.asaman.proof.model.FindingCategory;
+import org.asaman.proof.model.WheelMemberSource;
+import org.asaman.proof.stress.WheelReproducibilityResult;
+import org.jsoup.Jsoup;
+import org.jsoup.nodes.Document;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+/// What a browser makes of the page is the matter of `./check report`.
+class HtmlReportFormatterTest {
+
+  @Test
+  void noTextCanEndTheElementThatHoldsTheData() {
+    List<WheelReproducibilityResult> verdicts =
+        Stream.of(
+                "</script><script>alert(1)</script>",
+                "<!--<script>",
+                "]]>&lt;&#x3c;",
+                "%s%n\\u003c",
+                "line\u2028line\u2029 \u202e\u0007\0",
+                "\ud83d\ude00 \ud800")
+            .map(JsonReportFormatterTest::different)
+            .toList();
+    String json = JsonReportFormatter.verdicts("asaman 1.0.0", verdicts);
+    Document page = Jsoup.parse(HtmlReportFormatter.of(json));
+    String data = page.expectFirst("#data").data();
+    assertThat(data).matches("[\\n -~&&[^<>&]]+");
+    assertThat(JsonMapper.shared().readTree(data)).isEqualTo(JsonMapper.shared().readTree(json));
+    assertThat(page.select("script")).hasSize(2);
+  }
+
+  @Test
+  void theScriptKnowsEveryWordOfTheData() {
+    String script = Jsoup.parse(HtmlReportFormatter.of("{}")).select("script").last().data();
+    Stream<Object> words =
+        Stream.of(
+                WheelReproducibilityResult.Result.values(),
+                BuildDifferenceCause.values(),
+                WheelMemberSource.Kind.values(),
+                org.asaman.proof.compare.ArchiveSimilarityLevel.values(),
+                org.asaman.proof.model.WheelMatchLevel.values(),
+                Stream.of(FindingCategory.values()).filter(FindingCategory::isGrave).toArray())
+            .flatMap(Stream::of);
+    assertThat(words)
+        .allSatisfy(word -> assertThat(script).containsPattern("\n  \"?" + word + "\"?: "));
+  }
+}

@@ -1,0 +1,115 @@
+package org.asaman.apps.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.asaman.formats.problem.Problem;
+import org.asaman.proof.compare.BuildDifferenceCause;
+import org.asaman.proof.compare.BuildInputDifference;
+import org.asaman.proof.model.ArchiveDifference;
+import org.asaman.proof.stress.BuildConditionVariation;
+import org.asaman.proof.stress.NondeterminismFinding;
+import org.asaman.proof.stress.WheelReproducibilityResult;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class JsonReportFormatterTest {
+
+  @Test
+  void theDocumentNamesItsFormAndTheProgram() {
+    JsonNode document = read(different("six"));
+    assertThat(document.propertyNames()).containsExactly("schema", "program", "wheels");
+    assertThat(document.path("schema").asString()).isEqualTo("asaman/stress/1");
+    assertThat(document.path("program").asString()).isEqualTo("asaman 1.0.0");
+    assertThat(document.path("wheels").size()).isEqualTo(1);
+  }
+
+  @Test
+  void aDifferentWheelHasItsRebuildsAndCauses() {
+    JsonNode wheel = read(different("six")).path("wheels").path(0);
+    assertThat(wheel.propertyNames())
+        .containsExactly(
+            "name",
+            "version",
+            "filename",
+            "sha256",
+            "verdict",
+            "rebuilds",
+            "causes",
+            "naked-tried",
+            "naked",
+            "notes",
+            "seconds");
+    assertThat(wheel.path("verdict").asString()).isEqualTo("different");
+    assertThat(wheel.path("seconds").asDouble()).isEqualTo(143.2);
+    assertThat(wheel.path("rebuilds").path(0).propertyNames())
+        .containsExactly("variation", "sha256");
+    JsonNode cause = wheel.path("causes").path(0);
+    assertThat(cause.propertyNames())
+        .containsExactly("cause", "variations", "members", "detail", "hint", "differences");
+    assertThat(cause.path("cause").asString()).isEqualTo("hash-seed");
+    JsonNode difference = cause.path("differences").path(0);
+    assertThat(difference.propertyNames())
+        .containsExactly("member", "kind", "place", "left", "right", "lines");
+    assertThat(difference.path("kind").asString()).isEqualTo("text");
+    assertThat(wheel.path("naked")).isEqualTo(wheel.path("causes"));
+  }
+
+  @Test
+  void anUnbuildableWheelSaysWhyAndHasEmptyLists() {
+    WheelReproducibilityResult verdict =
+        new WheelReproducibilityResult(
+            "orjson",
+            "3.10.5",
+            "",
+            "",
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            Optional.of(new Problem.Usage("error: can't find Rust compiler")),
+            Duration.ZERO);
+    JsonNode wheel = read(verdict).path("wheels").path(0);
+    assertThat(wheel.path("problem").path(0).asString()).contains("can't find Rust compiler");
+    for (String list : List.of("rebuilds", "causes", "naked", "notes")) {
+      assertThat(wheel.path(list).isArray()).isTrue();
+      assertThat(wheel.path(list).isEmpty()).isTrue();
+    }
+  }
+
+  private static JsonNode read(WheelReproducibilityResult verdict) {
+    String text = JsonReportFormatter.verdicts("asaman 1.0.0", List.of(verdict));
+    assertThat(text).endsWith("}\n");
+    return JsonMapper.shared().readTree(text);
+  }
+
+  /// A verdict that has a text wherever there may be one.
+  static WheelReproducibilityResult different(String text) {
+    ArchiveDifference difference =
+        new ArchiveDifference(text, ArchiveDifference.Kind.TEXT, text, text, text, List.of(text));
+    List<NondeterminismFinding> findings =
+        List.of(
+            new NondeterminismFinding(
+                BuildDifferenceCause.HASH_SEED,
+                Set.of(BuildConditionVariation.HASH_SEED),
+                List.of(new BuildInputDifference(BuildDifferenceCause.SOURCE, text, text, text)),
+                List.of(difference)));
+    return new WheelReproducibilityResult(
+        text,
+        text,
+        text,
+        text,
+        List.of(new WheelReproducibilityResult.Rebuild(text, text)),
+        findings,
+        Optional.of(findings),
+        List.of(text),
+        Optional.empty(),
+        Optional.empty(),
+        Duration.ofMillis(143_200));
+  }
+}

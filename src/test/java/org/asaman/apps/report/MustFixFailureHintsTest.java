@@ -1,0 +1,108 @@
+package org.asaman.apps.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.asaman.formats.config.AcceptedFinding;
+import org.asaman.formats.config.BooleanVerificationSetting;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.model.CheckNotRunResult;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.GitRepositoryCheckResult;
+import org.asaman.proof.model.MismatchOrFailureCause;
+import org.asaman.proof.model.QuickCheckResult;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelPublicationInfo;
+import org.asaman.proof.model.WheelToSdistStageResult;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.policy.AcceptedFindingsUpdatePlanner;
+import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.policy.VerificationRunResult;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Whatever fails either passes once it is accepted, or is named with what to do.
+final class MustFixFailureHintsTest {
+  private static final DistributionFileId WHEEL =
+      DistributionFileId.of(WheelName.parse("tool-1.0-py3-none-any.whl"), "a".repeat(64));
+  private static final WheelVerificationResult TRACED =
+      WheelVerificationResult.of(WHEEL, new QuickCheckResult(List.of(), List.of(), false));
+  private static final GitRepositoryCheckResult.Compared SDIST =
+      new GitRepositoryCheckResult.Compared("tool-1.0.tar.gz", "b".repeat(64));
+
+  private static VerificationRunResult decide(
+      WheelVerificationResult result, List<AcceptedFinding> accepted) {
+    return new VerificationPolicy(
+            WheelMatchLevel.COMPILED,
+            VerificationConfig.NONE
+                .withFlagIf(BooleanVerificationSetting.REPOSITORY, true)
+                .withFlagIf(BooleanVerificationSetting.STRICT, true)
+                .withAcceptedFindings(accepted))
+        .decide(List.of(result), VerificationCoverage.NONE);
+  }
+
+  private static String leftAfterAccept(WheelVerificationResult result) {
+    VerificationRunResult after =
+        decide(
+            result,
+            AcceptedFindingsUpdatePlanner.open(decide(result, List.of()).entries()).stream()
+                .map(one -> one.accept(ProjectName.of("tool"), "read"))
+                .toList());
+    List<String> lines = MustFixFailureHints.of(VerificationReport.of(after));
+    assertThat(lines.isEmpty()).isEqualTo(after.passes());
+    return String.join("\n", lines);
+  }
+
+  @ParameterizedTest
+  @EnumSource(FindingType.class)
+  void everyRuleCanBeAcceptedButInAnAlteredFile(FindingType rule) {
+    List<VerificationFinding> found =
+        List.of(VerificationFinding.of(rule, "tool.py").asNote().counted());
+    assertThat(
+            leftAfterAccept(
+                WheelVerificationResult.of(WHEEL, new QuickCheckResult(found, List.of(), false))))
+        .isEmpty();
+    WheelVerificationResult rebuilt =
+        WheelVerificationResult.of(
+            WHEEL,
+            WheelToSdistStageResult.of(WheelMatchLevel.DIFFERS, "", List.of(), List.of(), found));
+    assertThat(leftAfterAccept(rebuilt)).isEmpty();
+    assertThat(leftAfterAccept(rebuilt.with(WheelPublicationInfo.Status.ALTERED)))
+        .contains("cannot accept tool 1.0", "install it again");
+  }
+
+  @ParameterizedTest
+  @EnumSource(MismatchOrFailureCause.class)
+  void everyCauseHasAWayForward(MismatchOrFailureCause cause) {
+    assertThat(
+            leftAfterAccept(
+                WheelVerificationResult.of(
+                    WHEEL, new CheckNotRunResult("", List.of(cause), List.of(), List.of()))))
+        .matches(
+            switch (cause) {
+              case NO_ANSWER -> ".*run again";
+              case QUARANTINED -> ".*remove it.*";
+              case NOT_IN_INDEX -> ".*configure its index.*";
+              case OTHER_INPUTS -> ".*build it again with asaman sync or asaman build";
+              case CHANGED, NOT_IN_PLAN -> ".*find out who changed it.*";
+              case OLD_PYTHON -> ".*older Python.*";
+              case UNREADABLE -> ".*package = \"tool==1.0\", result = \"unknown\".*";
+              default -> "";
+            });
+  }
+
+  @ParameterizedTest
+  @EnumSource(GitRepositoryCheckResult.Reason.class)
+  void soHasEveryObstacleOfARepository(GitRepositoryCheckResult.Reason reason) {
+    GitRepositoryCheckResult stopped = GitRepositoryCheckResult.stopped(reason, "");
+    assertThat(leftAfterAccept(TRACED.withSource(stopped.about(SDIST))))
+        .matches(stopped.isTemporary() ? ".*run again" : "");
+    assertThat(leftAfterAccept(TRACED.withSource(stopped)))
+        .contains(stopped.isTemporary() ? "run again" : "result = \"repository-");
+  }
+}

@@ -1,0 +1,103 @@
+package org.asaman.apps.report;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.proof.compare.TextLineComparer;
+import org.asaman.proof.model.ArchiveDifference;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.FileTextExcerpt;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.QuickCheckResult;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.model.WheelMemberSource;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.asaman.proof.policy.VerificationPolicy;
+import org.asaman.proof.policy.VerificationRunResult;
+import org.asaman.proof.policy.WheelWithPolicyDecisions;
+import org.junit.jupiter.api.Test;
+
+class QuickCheckTextReportTest {
+  private static WheelWithPolicyDecisions wheel(int number, String code) {
+    VerificationFinding finding =
+        VerificationFinding.of(FindingType.ADDED_FILE, "old.py")
+            .showing(
+                Optional.of(new FileTextExcerpt(List.of(code, "", "b", "c", "last()"), false)));
+    return VerificationReportFixture.POLICY.decide(
+        WheelVerificationResult.of(
+            new DistributionFileId("a", "1", "a-1-py3-none-p" + number + ".whl", "hash" + number),
+            new QuickCheckResult(
+                List.of(finding),
+                List.of(
+                    new WheelMemberSource(
+                        "a.so", WheelMemberSource.Kind.MACHINE_CODE, Optional.empty())),
+                false)));
+  }
+
+  private static String text(List<WheelWithPolicyDecisions> wheels, boolean verbose) {
+    List<String> lines = new ArrayList<>();
+    new VerificationTextFormatter(lines::add, false, verbose)
+        .print(VerificationReport.of(new VerificationRunResult(wheels, VerificationCoverage.NONE)));
+    return String.join("\n", lines);
+  }
+
+  @Test
+  void sixtyEqualWheelsAppearOnce() {
+    List<WheelWithPolicyDecisions> wheels =
+        IntStream.range(0, 60).mapToObj(i -> wheel(i, "first()")).toList();
+    assertThat(text(wheels, false))
+        .containsSubsequence(
+            "0 of 60 wheels traced",
+            "60 unexplained",
+            "60 wheels hold machine code",
+            "and 59 more wheels",
+            "first()",
+            "A rebuild may explain it")
+        .containsOnlyOnce("first()")
+        .doesNotContain("last()", "match", "unknown");
+    assertThat(text(wheels, true)).containsOnlyOnce("5 | last()");
+  }
+
+  @Test
+  void otherCodeHidesNeitherInAGroupNorBehindPadding() {
+    assertThat(
+            text(
+                List.of(wheel(0, "first()"), wheel(1, "first();" + " ".repeat(500) + "pay()")),
+                false))
+        .contains("first(); ... pay()");
+  }
+
+  @Test
+  void showsTheChangedLinesOfAWindowsFile() {
+    List<ArchiveDifference> changes =
+        TextLineComparer.ignoringLineEnds(
+            "a.py",
+            "a\r\npay()\r\nc\r\nhide()\r\n".getBytes(UTF_8),
+            "a\nb\nc\nd\n".getBytes(UTF_8));
+    assertThat(
+            FindingExcerptFormatter.preview(
+                new VerificationFinding(FindingType.CHANGED_FILE, "a.py", true, true, changes), 3))
+        .containsExactly("   source | b", "published | pay()", "published | hide()");
+  }
+
+  @Test
+  void saysWhyATracedWheelFails() {
+    WheelVerificationResult traced =
+        wheel(0, "").result().with(new QuickCheckResult(List.of(), List.of(), false));
+    assertThat(
+            text(
+                VerificationPolicy.of(
+                        Optional.of(VerificationResultLabel.MATCH), VerificationConfig.NONE)
+                    .decide(List.of(traced), VerificationCoverage.NONE)
+                    .entries(),
+                false))
+        .contains("only a rebuild can give");
+  }
+}

@@ -1,0 +1,43 @@
+package org.asaman.apps.serve;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.asaman.testing.Postgres;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class PostgresVerificationDatabaseTest extends WheelVerificationDatabaseTest {
+  private final AtomicInteger schemas = new AtomicInteger();
+  private Postgres server;
+
+  @BeforeAll
+  void start(@TempDir Path folder) {
+    server = new Postgres(folder);
+  }
+
+  @AfterAll
+  void stop() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @Override
+  String place() {
+    String schema = "test" + schemas.incrementAndGet();
+    try (Connection connection = DriverManager.getConnection(server.url());
+        Statement statement = connection.createStatement()) {
+      boolean _ = statement.execute("create schema " + schema);
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+    return server.url() + "&currentSchema=" + schema;
+  }
+}

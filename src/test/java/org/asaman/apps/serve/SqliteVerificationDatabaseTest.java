@@ -1,0 +1,25 @@
+package org.asaman.apps.serve;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.asaman.formats.problem.AsamanException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SqliteVerificationDatabaseTest extends WheelVerificationDatabaseTest {
+  @TempDir Path folder;
+
+  @Override
+  String place() {
+    return folder.resolve("asaman.db").toString();
+  }
+
+  @Test
+  void aDatabaseThatCannotBeOpenedIsAProblem() {
+    assertThatThrownBy(
+            () -> WheelVerificationDatabase.open(folder.resolve("no/such/folder.db").toString()))
+        .isInstanceOf(AsamanException.class)
+        .hasMessageContaining("the database cannot be opened");
+  }
+}

@@ -1,0 +1,145 @@
+package org.asaman.fuzz;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Map;
+import org.asaman.engine.execution.remote.ActionResultFuzzTarget;
+import org.asaman.engine.index.IndexPageFuzzTarget;
+import org.asaman.engine.lock.file.BuildLockReader;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.archive.ArchiveFuzzTarget;
+import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.ConfigReader;
+import org.asaman.formats.evidence.AttestationRejectedException;
+import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.requirements.RequirementsParserFuzzTarget;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.ValidatedWheel;
+import org.asaman.formats.wheel.WheelRecordFuzzTarget;
+import org.asaman.proof.compare.ElfSectionReaderFuzzTarget;
+import org.asaman.proof.machine.ElfEquivalenceFuzzTarget;
+import org.asaman.proof.project.ProjectBuildSettingsFuzzTarget;
+
+/// The readers of what strangers write. Whatever they get, they read it as others do, or refuse it
+/// with a problem.
+enum FuzzedParser {
+  VERSION(data -> RequirementsParserFuzzTarget.compareWithPackaging("version", "v", data)),
+  SPECIFIER(data -> RequirementsParserFuzzTarget.compareWithPackaging("spec", "s", data)),
+  MARKER(data -> RequirementsParserFuzzTarget.compareWithPackaging("marker", "m", data)),
+  REQUIREMENT(data -> RequirementsParserFuzzTarget.compareWithPackaging("requirement", "r", data)),
+  WHEEL_NAME(data -> RequirementsParserFuzzTarget.compareWithPackaging("wheel", "f", data)),
+  REQUIREMENTS(data -> RequirementsParserFuzzTarget.compareWithPip(data, Folder.PATH)),
+  TOML(data -> {
+    String text = new String(data, UTF_8);
+    var _ = TomlTableReader.parse("file", text);
+    if (!PythonReferenceParserClient.ask("toml", text).asBoolean()) {
+      throw new AssertionError("Python refuses it");
+    }
+  }),
+  UV_LOCK(data -> input("uv.lock", data)),
+  POETRY_LOCK(data -> input("poetry.lock", data)),
+  PDM_LOCK(data -> input("pdm.lock", data)),
+  PIPFILE_LOCK(data -> input("Pipfile.lock", data)),
+  PYLOCK(data -> input("pylock.toml", data)),
+  PYPROJECT(data -> {
+    Path file = write("pyproject.toml", data);
+    var _ = ConfigReader.readForInput(file.resolveSibling("requirements.txt"), _ -> {});
+  }),
+  BUILD_LOCK(data -> {
+    var _ = BuildLockReader.read("lock", new String(data, UTF_8), Folder.PATH);
+  }),
+  BUILD_RECORD(data -> {
+    var _ = BuildRecord.read(write("wheel.build.json", data));
+  }),
+  METADATA(data -> {
+    var _ = PackageMetadataHeaders.parse(data);
+  }),
+  RECORD(WheelRecordFuzzTarget::read),
+  SETUP_PY(data -> ProjectBuildSettingsFuzzTarget.read("setup.py", data)),
+  SETUP_CFG(data -> ProjectBuildSettingsFuzzTarget.read("setup.cfg", data)),
+  MANIFEST(data -> ProjectBuildSettingsFuzzTarget.read("MANIFEST.in", data)),
+  BUILD_SETTINGS(data -> ProjectBuildSettingsFuzzTarget.read("pyproject.toml", data)),
+  BUNDLE(data -> {
+    var _ = InTotoStatement.readUnverified(data);
+  }),
+  ELF(ElfSectionReaderFuzzTarget::read),
+  MACHINE_CODE(ElfEquivalenceFuzzTarget::read),
+  INDEX_JSON(data -> IndexPageFuzzTarget.parse("application/vnd.pypi.simple.v1+json", data)),
+  INDEX_HTML(data -> IndexPageFuzzTarget.parse("text/html", data)),
+  TAR(data -> ArchiveFuzzTarget.tar(data, Folder.PATH)),
+  ZIP(data -> ArchiveFuzzTarget.zip(data, Folder.PATH)),
+  WHEEL(data ->
+      ValidatedWheel.open(write("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT).close()),
+  SERVER_RESULT(data -> Server.RESULTS.read(data));
+
+  /// Reads, or throws what the user would be told.
+  @FunctionalInterface
+  private interface Reading {
+    void read(byte[] data) throws IOException, InterruptedException, AttestationRejectedException;
+  }
+
+  /// Where files lie that are to be read.
+  private static final class Folder {
+    static final Path PATH = make();
+
+    private static Path make() {
+      try {
+        return Files.createTempDirectory("asaman-fuzz").toRealPath();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private static final class Server {
+    static final ActionResultFuzzTarget RESULTS = make();
+
+    private static ActionResultFuzzTarget make() {
+      try {
+        return new ActionResultFuzzTarget(Folder.PATH);
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  private final Reading reading;
+
+  FuzzedParser(Reading reading) {
+    this.reading = reading;
+  }
+
+  /// Ends with an exception only if the data was neither read rightly nor refused.
+  void test(byte[] data) throws InterruptedException {
+    try {
+      reading.read(data);
+    } catch (AsamanException
+        | IllegalArgumentException
+        | AttestationRejectedException
+        | IOException _) {
+      // Callers tell the user what is wrong.
+    }
+  }
+
+  private static Path write(String name, byte[] data) throws IOException {
+    return Files.write(Folder.PATH.resolve(name), data);
+  }
+
+  private static void input(String name, byte[] data) throws IOException {
+    DependencyFileReader reader =
+        new DependencyFileReader(
+            Map.of(),
+            () -> Map.of("python_version", "3.11"),
+            GroupAndExtraSelection.BUILD_DEFAULTS);
+    var _ = reader.read(write(name, data), new ArrayList<>());
+  }
+}

@@ -1,0 +1,33 @@
+package org.asaman.proof.check.rebuild;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.asaman.engine.lock.file.ToolchainLockParsingTest;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.testing.Needed;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HermeticBuildDetectorTest {
+  @ParameterizedTest
+  @CsvSource({
+    "cp311-cp311-manylinux_2_17_x86_64, true, true",
+    "cp311-cp3011-linux_x86_64, true, true",
+    "cp311-none-any, true, true",
+    "py3-none-any, false, false",
+    "cp312-cp312-linux_x86_64, true, false"
+  })
+  void theLockBindsAllMachineCodeThatItsPythonCanInstall(
+      String tag, boolean machineCode, boolean bound) {
+    Needed.require(LinuxTargetPlatform.BUILD_HOST.isCurrent(), "x86-64 Linux");
+    var builds =
+        HermeticBuildDetector.candidates(
+            ToolchainLockParsingTest.read(ToolchainLockParsingTest.LOCK),
+            WheelName.parse("demo-1-" + tag + ".whl"),
+            machineCode,
+            Optional.empty());
+    assertThat(!builds.isEmpty()).isEqualTo(bound);
+  }
+}

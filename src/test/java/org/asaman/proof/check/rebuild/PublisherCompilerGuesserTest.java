@@ -1,0 +1,217 @@
+package org.asaman.proof.check.rebuild;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.engine.source.crates.RegistryCrate;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.compare.ElfCompilerInfo;
+import org.asaman.proof.recipe.RebuildCompilerSettings;
+import org.asaman.proof.recipe.RebuildRecipe;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PublisherCompilerGuesserTest {
+  private static final List<Version> OFFERED =
+      Stream.of("9.5.0", "10.3.0", "10.4.0", "14.2.0", "14.3.0").map(Version::parse).toList();
+  private static final PinnedToolchain PINNED =
+      PinnedToolchain.parse(
+          "gcc=14.2",
+          Stream.of("gxx_impl_linux-64-14.2.0", "sysroot_linux-64-2.28")
+              .map(name -> "linux-64/" + name + "-0.conda 1 sha256:" + "0".repeat(64))
+              .toList());
+
+  private static PublisherCompilerGuesser publisher(String gcc, String folder, String... options) {
+    return new PublisherCompilerGuesser(
+        WheelName.parse("a-1-cp311-cp311-manylinux2014_x86_64.whl"),
+        List.of(
+            new ElfCompilerInfo(
+                Optional.of(gcc),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(options),
+                Optional.of(folder),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Set.of(ElfCompilerInfo.Link.RED_HAT))));
+  }
+
+  @Test
+  void takesTheSameCompilerOrItsNeighboursInTheSeries() {
+    assertThat(publisher("14.2.1", "").toolchains(_ -> OFFERED))
+        .map(Object::toString)
+        .containsExactly("gcc=14.2.0,sysroot=2.28", "gcc=14.3.0,sysroot=2.28");
+    assertThat(publisher("10.2.1", "").toolchains(_ -> OFFERED))
+        .map(Object::toString)
+        .containsExactly("gcc=10.3.0,sysroot=2.17");
+    assertThat(publisher("14.2.0", "").toolchains(_ -> OFFERED)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-fplugin=x.so",
+        "-includex.h",
+        "-Dcheck(x)=1",
+        "-Itests",
+        "-B.",
+        "-specs=x",
+        "@x",
+        "-Wl,-init,x",
+        "-Wa,x.s",
+        "-lx",
+        "-fprofile-use",
+        "-march=native",
+        "-O2 -lx",
+        "-O2\n"
+      })
+  void takesNoOptionThatCanBringInCode(String option) {
+    RebuildCompilerSettings taken =
+        publisher("14.2.1", "/a " + option, "-O2", option).with(PINNED, "3.11").getFirst();
+    assertThat(taken.options()).containsExactly("-O2", "-DNDEBUG");
+    assertThat(taken.source()).isEmpty();
+    Optional<String> none = Optional.empty();
+    assertThatThrownBy(() ->
+            new RebuildCompilerSettings(
+                taken.toolchain(),
+                taken.packages(),
+                List.of(option),
+                none,
+                none,
+                none,
+                List.of(),
+                List.of(),
+                none,
+                List.of(),
+                List.of()))
+        .hasMessageContaining("not allowed");
+  }
+
+  private static PublisherCompilerGuesser compiled(Path folder, String source, String... options)
+      throws Exception {
+    Files.writeString(folder.resolve("a.c"), source);
+    List<String> command = new ArrayList<>(List.of("gcc", "-shared", "-fPIC", "a.c", "-o", "a.so"));
+    command.addAll(List.of(options));
+    assertThat(new ProcessBuilder(command).directory(folder.toFile()).start().waitFor()).isZero();
+    return new PublisherCompilerGuesser(
+        publisher("14.2.1", "").wheel(),
+        List.of(ElfCompilerInfo.of(Files.readAllBytes(folder.resolve("a.so"))).orElseThrow()));
+  }
+
+  @Test
+  void symbolsRevealOptionsThatAreNotRecorded(@TempDir Path folder) throws Exception {
+    String inline =
+        "static inline int Py_TYPE(int *o) { return *o; } int f(int *o) { return Py_TYPE(o); }";
+    assertThat(compiled(folder, inline).options("3.11")).containsExactly("-DNDEBUG");
+    assertThat(compiled(folder, inline, "-O3").options("3.11")).contains("-O3");
+    assertThat(
+            compiled(
+                    folder,
+                    "int Py_TYPE(void), _ZNSs4swapERSs(void); int f(void) { return Py_TYPE() + _ZNSs4swapERSs(); }")
+                .options("3.14"))
+        .contains("-O3", "-D_GLIBCXX_USE_CXX11_ABI=0");
+  }
+
+  @Test
+  void readsTheOrderInWhichFilesWereLinked(@TempDir Path folder) throws Exception {
+    Files.writeString(folder.resolve("z.c"), "static int z; int *last = &z;");
+    Files.writeString(folder.resolve("m.c"), "static int m; int *middle = &m;");
+    assertThat(compiled(folder, "static int a; int *first = &a;", "z.c", "m.c").linked())
+        .containsExactly(List.of("a", "z", "m"));
+  }
+
+  @Test
+  void takesTheClangThatTheModuleNames(@TempDir Path folder) throws Exception {
+    PublisherCompilerGuesser publisher =
+        compiled(folder, "asm(\".ident \\\"clang version 14.2.9 (Any)\\\"\");");
+
+    assertThat(publisher.toolchains(_ -> OFFERED))
+        .singleElement()
+        .asString()
+        .endsWith(",clang=14.2.0");
+  }
+
+  @Test
+  void padsTheStartUpCodeToTheLengthOfADistributions(@TempDir Path folder) throws Exception {
+    assertThat(compiled(folder, "int a;").with(PINNED, "3.11").getFirst().adjustments())
+        .singleElement()
+        .isIn(
+            RebuildCompilerSettings.Adjustment.PADDED_START_UP,
+            RebuildCompilerSettings.Adjustment.LONG_START_UP);
+  }
+
+  @Test
+  void readsTheVersionsOfCrates(@TempDir Path folder) throws Exception {
+    PublisherCompilerGuesser publisher =
+        compiled(
+            folder,
+            Stream.of(
+                    "utf-8-0.7.6",
+                    "toml-0.9.5+spec-1.1.0",
+                    "a-1.0.0-rc.1",
+                    "no-version",
+                    "b c-1.0.0")
+                .map(crate -> "\"/root/.cargo/registry/src/any-1234/" + crate + "/src/lib.rs\"")
+                .collect(Collectors.joining("", "const char paths[] = ", ";")));
+
+    assertThat(publisher.crates())
+        .map(crate -> crate.replaceFirst(RegistryCrate.FOLDER_REGEX, "$1 $2"))
+        .containsExactly("a 1.0.0-rc.1", "toml 0.9.5", "utf-8 0.7.6");
+  }
+
+  @Test
+  void readsWhichModulesMypycCompiledInWhichOrder(@TempDir Path folder) throws Exception {
+    PublisherCompilerGuesser publisher =
+        compiled(
+            folder,
+            "const char names[] = \"1__mypyc.init_a____z\\0 1__mypyc.init_a\\0 1__mypyc.init_absent\";");
+
+    assertThat(publisher.mypyc(Set.of("a/__init__.py", "a/_z.py", "a/plain.py")))
+        .containsExactly("a/_z.py", "a/__init__.py");
+  }
+
+  @Test
+  void takesTheCythonThatTheModuleNamesOnlyWhereTheBuildUsesCython(@TempDir Path folder)
+      throws Exception {
+    PublisherCompilerGuesser publisher =
+        compiled(folder, "const char name[] = \"_cython_3_1_1.generator\";");
+    RebuildRecipe.Tool wheel = new RebuildRecipe.Tool("wheel", "1", "", "0".repeat(64));
+    assertThat(publisher.withItsCython(List.of(wheel))).isEmpty();
+    assertThat(
+            publisher.withItsCython(
+                List.of(new RebuildRecipe.Tool("cython", "3.1.2", "", "0".repeat(64)), wheel)))
+        .contains(List.of("cython==3.1.1", "wheel==1"));
+  }
+
+  @Test
+  void namesTheFamilyOfImagesByTheCompiler() {
+    assertThat(publisher("10.2.1", "").image()).contains("manylinux2014");
+    assertThat(publisher("14.2.1", "").image()).contains("manylinux_2_28");
+  }
+
+  @Test
+  void namesANightlyRustAndNoImageForAnotherGcc(@TempDir Path folder) throws Exception {
+    PublisherCompilerGuesser publisher =
+        compiled(folder, "#ident \"rustc version 1.93.0-nightly (0123abcde 2025-11-01)\"\nint a;");
+    assertThat(publisher.lacksRust().orElseThrow()).contains("1.93.0-nightly");
+    assertThat(publisher.image()).isEmpty();
+  }
+}

@@ -1,0 +1,108 @@
+package org.asaman.proof.check.rebuild;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCloneCache;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.git.GitRemote;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.wheel.WheelName;
+import org.asaman.proof.check.content.WheelToSdistComparer;
+import org.asaman.proof.check.source.ReleaseToCommitComparer;
+import org.asaman.proof.check.source.ReleaseToCommitComparerFixture;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.project.StaticallyAnalyzedProject;
+import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
+import org.asaman.proof.tree.SdistFileTree;
+import org.asaman.proof.tree.WheelFileTree;
+
+/// Runs the checks of each link on `demo` 1.0. Files are maps of texts, with one character for each
+/// byte.
+public final class VerificationStagesFixture {
+  public static final Release RELEASE = Release.parse("demo==1.0");
+
+  private VerificationStagesFixture() {}
+
+  public static Path zip(Path folder, String top, Map<String, String> files) throws IOException {
+    Path path = Files.createTempFile(folder, "", ".zip");
+    try (ZipOutputStream out =
+        new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(path)))) {
+      for (Map.Entry<String, String> file : files.entrySet()) {
+        out.putNextEntry(new ZipEntry(top + file.getKey()));
+        out.write(file.getValue().getBytes(ISO_8859_1));
+      }
+    }
+    return path;
+  }
+
+  public static SdistFileTree sdist(DiskCacheStore store, Path sdist) {
+    return SdistFileTree.read(sdist.getFileName().toString(), sdist, store);
+  }
+
+  public static List<VerificationFinding> quick(
+      DiskCacheStore store, Path sdist, WheelName name, Path wheel) {
+    try (SdistFileTree source = sdist(store, sdist);
+        WheelFileTree files = new WheelFileTree(name.fileName(), wheel)) {
+      return WheelToSdistComparer.compare(
+              name, files, StaticallyAnalyzedProject.read(source, RELEASE))
+          .findings();
+    }
+  }
+
+  public static List<VerificationFinding> rebuild(
+      DiskCacheStore store, Path sdist, WheelName name, Path wheel, Path built) {
+    try (SdistFileTree source = sdist(store, sdist);
+        WheelFileTree left = new WheelFileTree("published", wheel);
+        WheelFileTree right = new WheelFileTree("rebuilt", built)) {
+      PublishedAndRebuiltWheels pair =
+          new PublishedAndRebuiltWheels(
+              name,
+              left,
+              right,
+              new SdistPathsByHash(Map.of()),
+              () -> StaticallyAnalyzedProject.read(source, RELEASE));
+      return RebuildFindingFactory.of(
+              pair, WheelArchiveProperties.of(wheel), WheelArchiveProperties.of(built), List.of())
+          .stream()
+          .filter(finding -> finding.isNote() || finding.differs())
+          .toList();
+    }
+  }
+
+  /// @param repository has one commit
+  public static List<VerificationFinding> repository(
+      DiskCacheStore store, Path repository, Path sdist, Path wheel) throws Exception {
+    try (CachedGitClone copy =
+            new GitCloneCache(
+                    store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))
+                .open(GitRemote.fromUser(repository.toString()));
+        ReleaseFilesWithGitBlobIds files =
+            ReleaseFilesWithGitBlobIds.read(sdist.getFileName().toString(), sdist, store);
+        WheelFileTree installed = new WheelFileTree("wheel", wheel)) {
+      List<GitRefs.Ref> branches = copy.refs().branches();
+      copy.fetchHistory(branches);
+      GitCommitTree tree =
+          copy.openTree(
+              copy.findCommit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
+      ReleaseToCommitComparer.Outcome outcome =
+          ReleaseToCommitComparerFixture.compare(RELEASE, files, tree, "");
+      return Stream.of(outcome.findings(), outcome.unchecked(), outcome.strays().in(installed))
+          .flatMap(List::stream)
+          .toList();
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package org.asaman.proof.check.source;
+
+import java.util.List;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.tree.ReleaseFilesWithGitBlobIds;
+
+/// Compares a release with a commit without running any code.
+public final class ReleaseToCommitComparerFixture {
+  private ReleaseToCommitComparerFixture() {}
+
+  public static ReleaseToCommitComparer.Outcome compare(
+      Release release, ReleaseFilesWithGitBlobIds files, GitCommitTree tree, String folder)
+      throws InterruptedException {
+    return ReleaseToCommitComparer.compare(
+        release, files, tree, folder, List.of(), ProjectConfig.NONE);
+  }
+}

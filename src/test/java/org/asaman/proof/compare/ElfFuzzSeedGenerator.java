@@ -1,0 +1,26 @@
+package org.asaman.proof.compare;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Compiles the libraries that fuzzing starts with.
+final class ElfFuzzSeedGenerator {
+  private ElfFuzzSeedGenerator() {}
+
+  /// With debug information, with compressed debug information, and stripped.
+  static List<byte[]> compile(Path folder) throws Exception {
+    return List.of(
+        CompiledFileFixture.library(folder, "seed"),
+        CompiledFileFixture.library(folder, "seed", "-gz=zlib"),
+        CompiledFileFixture.library(folder, "seed", "-s"));
+  }
+
+  /// Compiles in the first folder, and writes the seeds into the second.
+  public static void main(String[] args) throws Exception {
+    List<byte[]> seeds = compile(Path.of(args[0]));
+    for (int i = 0; i < seeds.size(); i++) {
+      Files.write(Path.of(args[1], "seed-" + i), seeds.get(i));
+    }
+  }
+}

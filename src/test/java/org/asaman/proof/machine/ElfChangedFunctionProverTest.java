@@ -1,0 +1,379 @@
+package org.asaman.proof.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Whole files in which a function has other instructions. Each change has its twin with a marker.
+final class ElfChangedFunctionProverTest {
+  /// It changes nothing, and moves all that follows.
+  private static final String IDLE = "\tmov %rdi, %rdi\n".repeat(8);
+
+  private static final String HEAD =
+      "\t.file \"own\"\n.section .note.GNU-stack,\"\",@progbits\n.text\n";
+  private static final String FUNCTION =
+      ".p2align 4; .type %1$s,@function\n%1$s: .cfi_startproc\n%2$s; ret; .cfi_endproc; .size %1$s,.-%1$s\n";
+
+  @TempDir static Path folder;
+  private static String assembly;
+  private static byte[] rebuilt;
+
+  @BeforeAll
+  static void compile() throws Exception {
+    assembly = ElfLibraryPairFixture.assembly(folder, ElfLibraryPairFixture.SOURCE);
+    rebuilt = ElfLibraryPairFixture.rebuilt(folder, assembly);
+  }
+
+  private static String edit(String text, String pattern, String replacement) {
+    String edited = text.replaceFirst(pattern, replacement);
+    assertThat(edited).isNotEqualTo(text);
+    return edited;
+  }
+
+  private static String rewritten(String text, String function) {
+    return edit(text, "(?s)\n" + function + ":.*?\\.cfi_startproc\n(\tendbr64\n)?", "$0" + IDLE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-g0", "-s"})
+  void provesAFunctionWithATableOfJumps(String option) throws Exception {
+    var result =
+        ElfEquivalenceProver.compare(
+            ElfLibraryPairFixture.published(folder, rewritten(assembly, "choose"), option),
+            rebuilt);
+    assertThat(result.proven()).as("%s", result).isTrue();
+    assertThat(result.rewrittenFunctions()).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          two entries of the table  | (\\t.long\\t.L\\d+-.L\\d+\\n)(\\t.long\\t.L\\d+-.L\\d+\\n) | $2$1
+          an entry leads elsewhere  | .long\\t.L\\d+-                        | .long thrice-
+          the bound of the table    | cmpl\\t\\$5,                           | cmpl \\$4,
+          a result                  | movl\\t\\$9,                           | movl \\$8,
+          another import            | call\\tsrand@                          | call exit@
+          another string            | (?s)(choose:.*?leaq\\t.LC\\d)          | $1+1
+          an unwind rule            | (?s)(choose:.*?.cfi_def_cfa_offset )   | $1 1
+          a branch that AMD misreads | (?s)(choose:.*?)ja\\t(.L\\d+)          | $1.byte 0x66,0x0f,0x87; .long $2-.-4
+          code that nothing reaches | (?s)(choose:.*?ret\\n)                 | $1 syscall;
+          a trap                    | (?s)(choose:.*?)ret\\n                 | $1int3; ret;
+          too much that does nothing | (?s)(choose:.*?)ret\\n                | $1.fill 2000,1,0x90; ret;
+          a pointer into it         | .quad\\ttwice                          | .quad choose+5
+          """)
+  void refusesAMarkerBesideIt(String what, String pattern, String replacement) throws Exception {
+    byte[] published =
+        ElfLibraryPairFixture.published(
+            folder, edit(rewritten(assembly, "choose"), pattern, replacement));
+    assertThat(ElfEquivalenceProver.compare(published, rebuilt).proven()).as(what).isFalse();
+  }
+
+  @Test
+  void refusesATableOfHandlersThatNoLongerFitsTheCode() throws Exception {
+    String unmoved =
+        rewritten(assembly, "pay")
+            .replaceAll("(\\.uleb128 \\.L(EHB)?\\d+-\\.LFB\\d+)\n", "$1-24\n");
+
+    assertThat(
+            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, unmoved), rebuilt)
+                .cause())
+        .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  }
+
+  @Test
+  void refusesATableOfJumpsWhoseEndIsNotKnown() throws Exception {
+    String table = assembly.replaceFirst("(?s).*?\\.long\t\\.L\\d+-(\\.L\\d+).*", "$1");
+    String source =
+        edit(
+            assembly,
+            "(?s)(\nbegin:.*?\\.cfi_startproc\n)",
+            "$1\tlea " + table + "+8(%rip), %rdx\n");
+
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(folder, rewritten(source, "choose")),
+                    ElfLibraryPairFixture.rebuilt(folder, source))
+                .cause())
+        .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  }
+
+  /// GCC keeps a value in a register that it knows its callee to leave alone.
+  @ParameterizedTest
+  @ValueSource(strings = {"r11", "rsi"})
+  void refusesToChangeARegisterThatTheCallerKeeps(String kept) throws Exception {
+    String source =
+        """
+        \t.file "own"
+        .text
+        .type inner,@function
+        inner: .cfi_startproc
+          lea 1(%rdi), %rax; nop; ret
+          .cfi_endproc
+          .size inner,.-inner
+        .p2align 4
+        .globl outer
+        .type outer,@function
+        outer: .cfi_startproc
+          mov $7, %KEPT; call inner; add %KEPT, %rax; add number(%rip), %rax; ret
+          .cfi_endproc
+          .size outer,.-outer
+        .section .rodata
+        number: .quad 1, 2
+        .section .note.GNU-stack,"",@progbits
+        """
+            .replace("KEPT", kept);
+    byte[] honest = ElfLibraryPairFixture.rebuilt(folder, source);
+    String same = source.replace("lea 1(%rdi), %rax;", "mov %rdi, %rax; add $1, %rax;");
+    assertThat(
+            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, same), honest)
+                .proven())
+        .isTrue();
+    String marked = same.replace("nop;", "mov $42, %" + kept + ";");
+    assertThat(
+            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, marked), honest)
+                .proven())
+        .isFalse();
+  }
+
+  /// Each callee takes or leaves a register in a way that no instruction of its own shows.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          double g(double x, int c) { return c ? x : 7; } long f(int c) { return g(1, c); } | call\\tg | xorps %xmm0,%xmm0; $0
+          long g(char *s) { long r; asm volatile("syscall" : "=a"(r) : "a"(1), "S"(s)); return r; } long f(char *s) { return g(s) + 1; } | call\\tg | inc %rdx; $0
+          long PyOwn(long x, ...) { __builtin_va_list l; __builtin_va_start(l, x); return __builtin_va_arg(l, double); } long f() { return PyOwn(1, 2.5) + 1; } | call\\tPyOwn | xor %eax,%eax; $0
+          long f(long (*p)()) { return __builtin_call_with_static_chain(p(), (void *) 41) + 1; } | \\$41 | \\$42
+          long g(double x) { asm volatile("vzeroupper"); return x; } long f(int c) { return g(c) + 1; } | call\\tg | xorps %xmm0,%xmm0; $0
+          long f() { __builtin_ia32_pause(); return 1; } | 'rep nop|pause' | .byte 0xf3,0x49,0x90
+          long g(long k) { if (k < 0) { hook = 0; asm volatile("" ::: "memory"); __builtin_unreachable(); } return k * 3; } __attribute__((cold)) long h() { return g(getuid()) + 1; } long f(long x, long y) { return g(x) * y; } | (?s)(\\nf:.*?)call\\tg | $1inc %rsi; call g
+          long f() { return getuid() + getuid(); } | (?s)call\\tgetuid@PLT(.*) | call 1f $1; .text; 1: jmp *getuid@GOTPCREL(%rip)
+          int one(), printf(const char *, ...); long f() { if (__builtin_expect(one() == 1, 1)) printf("%f", 2.5); return 1; } | call\\tprintf | xor %eax,%eax; $0
+          long g(long k) { static void *const t[] = {&&a, &&b}; asm volatile(""); goto *t[k & 1]; a: return 0; b: return k - 1; } long f(long a, long b) { return g(a) + b; } | call\\tg | inc %rsi; $0
+          long g(int k, long (*p)()) { switch (k) { case 0: return *(long *) p; case 1: return 1[(int *) p]; case 2: return 2[(char *) p]; case 3: return 3[(long *) p]; case 4: return p(); } return 0; } long f(long c, void *p) { return g(getpid(), p) + c; } | (?s)(call\\tg\\n.*?addq\\t)(%rb.) | mov $2,%r11; $1%r11
+          """)
+  void refusesToChangeWhatACalleeSees(String source, String pattern, String replacement)
+      throws Exception {
+    String own = source.replaceFirst("^\\w+ g\\(", "__attribute__((noinline, noclone)) static $0");
+    String honest =
+        ElfLibraryPairFixture.assembly(
+            folder, "int getpid(); int (*hook)() = getpid; int id() { return getpid(); }" + own);
+    byte[] expected = ElfLibraryPairFixture.rebuilt(folder, honest);
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(folder, rewritten(honest, "f")), expected)
+                .cause())
+        .isNull();
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(folder, edit(honest, pattern, replacement)),
+                    expected)
+                .cause())
+        .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  }
+
+  @Test
+  void comparesATableOfFunctionsAsData() throws Exception {
+    String source =
+        edit(
+                assembly,
+                "(?s)(\nbegin:.*?\\.cfi_startproc\n)",
+                "$1\tlea table(%rip), %rdx; movslq (%rdx), %rax; add %rdx, %rax; call *%rax\n")
+            + ".section .rodata\ntable: .long twice-table\n";
+    String marked = rewritten(source, "begin").replace("twice-table", "thrice-table");
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(folder, marked),
+                    ElfLibraryPairFixture.rebuilt(folder, source))
+                .proven())
+        .isFalse();
+  }
+
+  /// With a longer `first`, each of these would lead into its middle.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "lea first(%rip), %rax; add $second-first, %rax; jmp *%rax",
+        "lea second(%rip), %rax; lea first(%rip), %rdx; sub %rdx, %rax",
+        "mov pointer(%rip), %rax; mov %rax, -8(%rsp); jmp 1f; 1: mov -8(%rsp), %rdx; lea 16(%rdx), %rax",
+        "lea first(%rip), %rdi; call second",
+        "movzbl first(%rip), %eax",
+        "call 1f; 1: mov %rdi, (%rsp)",
+        "ret $8",
+        "lea pointer(%rip), %rax; mov (%rax,%rsi,8), %rdi; call second",
+        "lea first(%rip), %rdi; call same; mov %rax, %rdi; call second",
+        "mov later(%rip), %rdi; call second; lea first(%rip), %rax; mov %rax, later(%rip)",
+        "lea first(%rip), %rax; movzbl 1(%rax), %eax",
+        "mov (%rdi), %rax; add $second-first, %rax; call *%rax"
+      })
+  void refusesOtherInstructionsWhereCodeComputesWithAFunctionsSize(String code) throws Exception {
+    assertThat(withLongerFunction("lea first(%rip), %rax; call *%rax; add $1, %rax"))
+        .matches(ElfEquivalenceResult::proven);
+    assertThat(withLongerFunction(code).cause()).isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fxrstor (%rdi)", "insertq $1, $2, %xmm1, %xmm0"})
+  void refusesOtherInstructionsWhereTheDecoderMissesRegisters(String code) throws Exception {
+    assertThat(withLongerFunction(code).cause()).isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  }
+
+  private static ElfEquivalenceResult withLongerFunction(String user) throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted("first", "mov $1, %eax")
+            + FUNCTION.formatted("second", "lea 16(%rdi), %rax")
+            + FUNCTION.formatted("same", "mov %rdi, %rax")
+            + FUNCTION.formatted("user", ".globl user; mov pointer(%rip), %r8; " + user)
+            + ".data; .p2align 3; pointer: .quad first; later: .quad 0\n";
+    return ElfEquivalenceProver.compare(
+        ElfLibraryPairFixture.published(folder, rewritten(source, "first")),
+        ElfLibraryPairFixture.rebuilt(folder, source));
+  }
+
+  /// `array - 1` is also the last entry of the table before it. Counted from there, that entry
+  /// leads into a later function, which has moved.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "; .fill 32,1,0x90; jmp *%rsi",
+        "; .fill 32,1,0x90; ret; movslq (%rax,%rdi,4), %rdx; add %rax, %rdx; jmp *%rdx",
+        "; .fill 32,1,0x90; add %rax, (%rdi); jmp *(%rsi)"
+      })
+  void refusesAnEntryThatOnlyFitsAReferenceIntoItsTable(String rest) throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(
+                "choose",
+                "lea table(%rip), %rdx; movslq (%rdx,%rdi,4), %rax; add %rdx, %rax; jmp *%rax; .Lcase: nop")
+            + FUNCTION.formatted("first", "mov $1, %eax")
+            + FUNCTION.formatted("user", ".globl user; lea array-4(%rip), %rax" + rest)
+            + ".section .rodata\ntable: .rept 8; .long .Lcase-table; .endr; .long .Lcase+0-table\narray: .quad 1, 2\n";
+    String marked = rewritten(source, "first").replace("+0", "+16");
+    byte[] honest = ElfLibraryPairFixture.rebuilt(folder, source);
+    assertThat(
+            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, source), honest)
+                .cause())
+        .isNull();
+    assertThat(
+            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, marked), honest)
+                .cause())
+        .isEqualTo(ElfEquivalenceResult.Cause.DATA);
+  }
+
+  /// The unwinder takes pushed arguments off the stack, so an earlier copy of rsp is not rsp.
+  @Test
+  void refusesACopyOfTheStackPointerInAHandler() throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(
+                "user",
+                ".globl user; .cfi_personality 0x9b, routine; .cfi_lsda 0x1b, handlers; mov %rsp, %rbx; 1: call getpid@PLT; 2: ret; 3: mov %rsp, %rax")
+            + ".section .gcc_except_table,\"a\"; handlers: .byte 255, 255, 1, 4, 1b-user, 2b-1b, 3b-user, 0\n.data; .p2align 3; routine: .quad __gcc_personality_v0\n";
+    byte[] honest = ElfLibraryPairFixture.rebuilt(folder, source);
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(
+                        folder, source.replace("3: mov %rsp", "3: lea (%rsp)")),
+                    honest)
+                .cause())
+        .isNull();
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(
+                        folder, source.replace("3: mov %rsp", "3: mov %rbx")),
+                    honest)
+                .cause())
+        .isEqualTo(ElfEquivalenceResult.Cause.FUNCTIONS);
+  }
+
+  /// A caller may rely on the register, though a first look says that the callee changes it.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ja empty.cold | mov $1, %r8d
+          call empty.cold | mov $1, %r8d
+          call nothing@PLT | mov $1, %r8d
+          ja .Lbehind   | mov $1, %r8d
+          call leaf@PLT | mov $1, %r11d
+          call upper    | pxor %xmm5, %xmm5
+          """)
+  void refusesToChangeWhatACallerMayKeep(String code, String change) throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted("inner", code)
+            + FUNCTION.formatted("upper", "vzeroupper")
+            + FUNCTION.formatted("outer", ".globl outer; call inner; nop")
+            + ".p2align 4; .type empty.cold,@function; empty.cold:\n"
+            + ".globl nothing; .type nothing,@function; nothing:\n"
+            + FUNCTION.formatted("other", "call getpid@PLT")
+            + FUNCTION.formatted("leaf", ".globl leaf; .fill 15,1,0x90")
+            + FUNCTION.formatted("last", ".Lbehind: call getpid@PLT");
+    byte[] expected = ElfLibraryPairFixture.rebuilt(folder, source);
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(folder, rewritten(source, "outer")), expected)
+                .cause())
+        .isNull();
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(
+                        folder, edit(source, "nop", Matcher.quoteReplacement(change))),
+                    expected)
+                .proven())
+        .isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"_ZN4demo3get17h0123456789abcdefE, second", ".Lunnamed, .Lsecond", ".Llone, second"})
+  void refusesOtherInstructionsWhereConventionsAreUnknown(String name, String second)
+      throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(name, "mov $1, %eax")
+            + FUNCTION.formatted(second, "mov $2, %eax")
+            + FUNCTION.formatted("user", ".globl user; nop");
+    byte[] expected = ElfLibraryPairFixture.rebuilt(folder, source);
+    assertThat(
+            ElfEquivalenceProver.compare(ElfLibraryPairFixture.published(folder, source), expected)
+                .cause())
+        .isNull();
+    assertThat(
+            ElfEquivalenceProver.compare(
+                    ElfLibraryPairFixture.published(folder, rewritten(source, "user")), expected)
+                .proven())
+        .isFalse();
+  }
+
+  /// The assembler moves a rule at the entry into the common part. libgcc does not return to it.
+  @ParameterizedTest
+  @CsvSource({"nop, true", "'', false"})
+  void refusesToRestoreAnUnwindRuleOfTheEntry(String first, boolean proven) throws Exception {
+    String source =
+        HEAD
+            + FUNCTION.formatted(
+                "user",
+                ".globl user; "
+                    + first
+                    + "; .cfi_offset 3, -16; nop; .cfi_restore 3; mov %rdi, %rax");
+    byte[] published =
+        ElfLibraryPairFixture.published(folder, source.replace("mov %rdi", "lea (%rdi)"));
+    assertThat(
+            ElfEquivalenceProver.compare(published, ElfLibraryPairFixture.rebuilt(folder, source))
+                .proven())
+        .isEqualTo(proven);
+  }
+}

@@ -1,0 +1,96 @@
+package org.asaman.proof.machine;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Compiles one small library as a publisher and as a rebuild would, at different addresses.
+final class ElfLibraryPairFixture {
+  static final String SOURCE =
+      """
+      #include <stdio.h>
+      #include <stdlib.h>
+      #include <string.h>
+      #define OWN __attribute__((noipa)) static
+      static __thread int calls = 5;
+      static int total;
+      int limits[] = {10, 20, 30};
+      OWN int twice(int n) { return n * 2; }
+      OWN int thrice(int n) { return n * 3; }
+      int (*steps[])(int) = {twice, thrice};
+      const char *const words[] = {"granted", "refused"};
+      __attribute__((constructor)) OWN void begin(void) { total = 7; }
+      OWN void leave(int *n) { total += *n; }
+      int choose(int n) {
+        switch (n) {
+          case 0: return twice(total) + 1;
+          case 1: return puts("granted") + 2;
+          case 2: return puts("refused") + 3;
+          case 3: return steps[total & 1](n) + 4;
+          case 4: return limits[total] + calls++;
+          case 5: srand(n); putchar(n); return 9;
+          default: return 0;
+        }
+      }
+      int pay(int amount) {
+        __attribute__((cleanup(leave))) int fee = thrice(twice(amount));
+        char *text = getenv("CURRENCY");
+        if (amount < 0) exit(strcmp(text, "granted"));
+        printf("pays %d of %s", fee, text);
+        /* more */
+        return amount;
+      }
+      /* end */
+      """;
+
+  private ElfLibraryPairFixture() {}
+
+  static byte[] published(Path folder, String source, String... options)
+      throws IOException, InterruptedException {
+    return compile(folder, source, "-Wl,--build-id,--hash-style=both", options);
+  }
+
+  static byte[] rebuilt(Path folder, String source, String... options)
+      throws IOException, InterruptedException {
+    return compile(
+        folder,
+        source,
+        "-Wl,--emit-relocs,--build-id=none,-rpath,/tools/lib,-Ttext=0x1400",
+        options);
+  }
+
+  /// What the compiler makes of a source. The other methods take it as a source too.
+  static String assembly(Path folder, String source) throws IOException, InterruptedException {
+    return new String(compile(folder, source, "-S"), ISO_8859_1);
+  }
+
+  private static byte[] compile(Path folder, String source, String link, String... options)
+      throws IOException, InterruptedException {
+    String file = source.startsWith("\t.file") ? "sample.s" : "sample.c";
+    Files.writeString(folder.resolve(file), source);
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "gcc", "-O2", "-fPIC", "-fexceptions", "-shared", file, "-o", "sample.so", link));
+    command.addAll(List.of(options));
+    Process gcc =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+    String output = new String(gcc.getInputStream().readAllBytes(), ISO_8859_1);
+    assertThat(gcc.waitFor()).as(output).isZero();
+    return Files.readAllBytes(folder.resolve("sample.so"));
+  }
+
+  static ElfSectionsAndSymbols.Header section(byte[] file, String name) {
+    return ElfSectionsAndSymbols.read(new ElfMemoryImage(file, PublishedOrRebuilt.PUBLISHED))
+        .headers()
+        .stream()
+        .filter(header -> header.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+}

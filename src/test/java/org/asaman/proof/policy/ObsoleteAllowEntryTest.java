@@ -1,0 +1,109 @@
+package org.asaman.proof.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.model.DistributionFileId;
+import org.asaman.proof.model.FindingType;
+import org.asaman.proof.model.QuickCheckResult;
+import org.asaman.proof.model.VerificationCoverage;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.model.WheelMatchLevel;
+import org.asaman.proof.model.WheelToSdistStageResult;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ObsoleteAllowEntryTest {
+  private static final WheelVerificationResult TRACED =
+      WheelVerificationResult.of(
+          new DistributionFileId("a-b", "2", "a_b-2-py3-none-any.whl", "00"),
+          new QuickCheckResult(List.of(), List.of(), false));
+
+  @ParameterizedTest
+  @CsvSource({
+    "a-b==2, DIFFERS, true, uv.lock, other, OTHER_RESULT",
+    "a-b==2, UNEXPLAINED, false, uv.lock, other, OTHER_RESULT",
+    "a-b==2, DIFFERS, false, uv.lock, other, ''",
+    "a-b==2, UNKNOWN, false, uv.lock, other, ''",
+    "a-b==2, DIFFERS, true, uv.lock, a_b-2-py3-none-win32.whl, ''",
+    "a-b==1, DIFFERS, false, uv.lock, a_b-2-py3-none-win32.whl, OTHER_VERSION",
+    "a-b==1, DIFFERS, true, uv.lock, A_b 1, ''",
+    "a-b==1, DIFFERS, true, '', other, ''",
+    "gone==1, DIFFERS, false, uv.lock, other, REMOVED",
+    "gone==1, DIFFERS, true, uv.lock, gone==1, ''",
+    "gone==1, DIFFERS, true, requirements.txt, other, ''"
+  })
+  void warnsOnlyOnEvidence(
+      String pin,
+      VerificationResultLabel result,
+      boolean rebuilt,
+      String input,
+      String leftOut,
+      String why) {
+    Release release = Release.parse(pin);
+    WheelVerificationResult wheel =
+        rebuilt ? TRACED.with(WheelToSdistStageResult.of(WheelMatchLevel.MATCH, "")) : TRACED;
+    VerificationRunResult run =
+        new VerificationRunResult(
+            List.of(VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)),
+            new VerificationCoverage(
+                Optional.empty(),
+                List.of(
+                    new VerificationCoverage.LeftOut(VerificationCoverage.Reason.MARKER, leftOut)),
+                List.of(),
+                false));
+    VerificationConfig.AllowEntry exception =
+        new VerificationConfig.AllowEntry(
+            release.name(),
+            Optional.of(release.version()),
+            result,
+            Optional.empty(),
+            "read it",
+            List.of());
+    assertThat(
+            ObsoleteAllowEntry.of(
+                    exception, run, input.isEmpty() ? List.of() : List.of(Path.of(input)))
+                .map(stale -> stale.why().name())
+                .orElse(""))
+        .isEqualTo(why);
+  }
+
+  @Test
+  void keepsWhatQuickRunsStillNeed() {
+    WheelVerificationResult wheel =
+        TRACED
+            .with(WheelToSdistStageResult.of(WheelMatchLevel.MATCH, ""))
+            .withScreening(
+                Optional.of(
+                    new QuickCheckResult(
+                        List.of(VerificationFinding.of(FindingType.ADDED_FILE, "made.py")),
+                        List.of(),
+                        false)));
+    VerificationRunResult run =
+        new VerificationRunResult(
+            List.of(VerificationPolicy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)),
+            VerificationCoverage.NONE);
+    Release release = Release.parse("a-b==2");
+    assertThat(List.of(VerificationResultLabel.DIFFERS, VerificationResultLabel.UNEXPLAINED))
+        .allSatisfy(result ->
+            assertThat(
+                    ObsoleteAllowEntry.of(
+                        new VerificationConfig.AllowEntry(
+                            release.name(),
+                            Optional.of(release.version()),
+                            result,
+                            Optional.empty(),
+                            "read it",
+                            List.of()),
+                        run,
+                        List.of()))
+                .isEmpty());
+  }
+}

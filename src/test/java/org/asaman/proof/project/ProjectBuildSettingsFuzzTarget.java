@@ -1,0 +1,71 @@
+package org.asaman.proof.project;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.proof.tree.FileContentFingerprint;
+import org.asaman.proof.tree.FileTree;
+
+/// Reads a small project with one file of settings from a fuzzer.
+public final class ProjectBuildSettingsFuzzTarget {
+  private ProjectBuildSettingsFuzzTarget() {}
+
+  private record InMemory(TreeMap<String, byte[]> files) implements FileTree {
+    @Override
+    public boolean isExecutable(String path) {
+      return false;
+    }
+
+    @Override
+    public boolean isLink(String path) {
+      return false;
+    }
+
+    @Override
+    public NavigableSet<String> paths() {
+      return files.navigableKeySet();
+    }
+
+    @Override
+    public FileContentFingerprint fingerprint(String path) {
+      return FileContentFingerprint.of(files.get(path));
+    }
+
+    @Override
+    public Optional<byte[]> content(String path, int most) {
+      return Optional.ofNullable(files.get(path));
+    }
+  }
+
+  public static void read(String name, byte[] data) {
+    DeclaredProjectMetadata metadata = of(Map.of(name, data)).metadata();
+    List<DeclaredRequirement> lines = metadata.requirements().possible();
+    var _ =
+        new RequirementSetComparer(
+                lines.stream().skip(1).toList(), ProjectName.of("demo"), metadata.pythons())
+            .lacks(lines);
+  }
+
+  static StaticallyAnalyzedProject of(Map<String, byte[]> settings) {
+    TreeMap<String, byte[]> files = new TreeMap<>();
+    for (String path :
+        List.of(
+            "demo/__init__.py",
+            "demo/a.txt",
+            "demo/sub/__init__.py",
+            "tests/__init__.py",
+            "requirements.txt")) {
+      files.put(path, "a>=1 # why\n".getBytes(UTF_8));
+    }
+    files.put(
+        "setup.cfg", "[options]\npackages = find:\ninclude_package_data = true\n".getBytes(UTF_8));
+    files.putAll(settings);
+    return StaticallyAnalyzedProject.read(new InMemory(files), Release.parse("demo==1.0"));
+  }
+}

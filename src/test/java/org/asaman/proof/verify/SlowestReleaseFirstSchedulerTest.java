@@ -1,0 +1,46 @@
+package org.asaman.proof.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.host.cache.DiskCacheStore;
+import org.asaman.formats.digest.Digest;
+import org.asaman.proof.input.WheelToVerify;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SlowestReleaseFirstSchedulerTest {
+  @Test
+  void startsNativeThenLargeReleasesAndKeepsTheOrderOfResults(@TempDir Path folder)
+      throws InterruptedException {
+    try (DiskCacheStore store = DiskCacheStore.open(folder.resolve("store"))) {
+      List<ReleaseVerificationPlan> plans =
+          List.of(
+              plan("small-1-py3-none-any.whl", 10, store),
+              plan("large-1-py3-none-any.whl", 100, store),
+              plan("native-1-cp311-cp311-linux_x86_64.whl", 1, store));
+      List<String> started = new ArrayList<>();
+      List<ReleaseVerificationPlan> results =
+          SlowestReleaseFirstScheduler.run(
+              1,
+              plans,
+              store,
+              plan -> {
+                started.add(plan.release().name().value());
+                return plan;
+              });
+      assertThat(started).containsExactly("native", "large", "small");
+      assertThat(results).isEqualTo(plans);
+    }
+  }
+
+  private static ReleaseVerificationPlan plan(String wheel, int bytes, DiskCacheStore store) {
+    Digest sdist = store.put(new byte[bytes]);
+    store.indexBySha256(sdist);
+    return ReleaseVerificationPlan.of(
+        new WheelToVerify.Published(wheel, "0".repeat(64), Optional.of(sdist.hash())));
+  }
+}

@@ -1,0 +1,29 @@
+package org.asaman.proof.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.asaman.proof.model.FindingCategory;
+import org.asaman.proof.model.ResultAndFindingFormatter;
+import org.asaman.proof.model.VerificationFinding;
+import org.asaman.proof.model.WheelVerificationResult;
+import org.junit.jupiter.api.Test;
+
+class WheelVerificationResultJsonTest {
+  @Test
+  void aStoredResultWithoutRulesKeepsItsWords() {
+    WheelVerificationResult old =
+        WheelVerificationResultJson.read(
+            """
+            {"name": "tool", "version": "1.0", "filename": "", "sha256": "", "result": "differs", "summary": "s",
+             "times-copied": false, "published": null, "recipe": null, "causes": ["version-file"], "detail": [],
+             "members": [{"member": "a.py", "concern": "less", "grave": false, "what": "as it was worded",
+                          "differences": [{"kind": "text", "place": "line 1", "hosted": "", "made": "x", "lines": ["+x"]}]}],
+             "backend": "", "tries": 0, "seconds": 0}
+            """);
+    VerificationFinding finding = old.outcome().findings().getFirst();
+    assertThat(ResultAndFindingFormatter.what(finding)).isEqualTo("as it was worded");
+    assertThat(finding.concern()).isEqualTo(FindingCategory.LESS);
+    assertThat(WheelVerificationResultJson.read(WheelVerificationResultJson.write(old)))
+        .isEqualTo(old);
+  }
+}
